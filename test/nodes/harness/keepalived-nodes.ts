@@ -36,7 +36,7 @@ export function keepalivedConf({ instances, lines = [] }: Setup, node: string): 
   const blocks = instances.map(({ routerId: id, interface: device = 'eth0', priorities, ...instance }) => {
     const priority = priorities[node];
     if (priority === undefined) return '';
-    const own = ['state BACKUP', 'advert_int 1', ...(instance.lines ?? [])];
+    const own = ['state BACKUP', ...(instance.lines ?? [])];
     const addresses = instance.addresses.map((address) => `${address} dev ${device}`);
     return vrrpInstance({ id, name: instance.name, interface: device, priority, lines: own, addresses });
   });

@@ -152,13 +152,15 @@ export class LiveCluster {
  * After an event, until the other nodes have noticed it. Whoever asks them meanwhile takes their time: they share the
  * processors of this machine.
  */
-const leaveAlone = () => new Promise((resolve) => setTimeout(resolve, 2000));
+const leaveAlone = () => pause(2000);
+
+export const pause = (timeMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, timeMs));
 
 /** Asks until the answer is yes; fails after so many seconds. */
 export async function until(what: string, seconds: number, ask: () => Promise<boolean>): Promise<void> {
   const end = Date.now() + seconds * 1000;
   while (!(await ask())) {
     if (Date.now() > end) throw new Error(`Not within ${seconds} s: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    await pause(200);
   }
 }

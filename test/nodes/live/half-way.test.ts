@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
 import { startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
+import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireCluster } from '../harness/require-cluster.ts';
 import { watched } from '../harness/watched.ts';
 import { oneInstance } from '../prove/setups.ts';
@@ -10,8 +10,6 @@ const nodes = ['lb1', 'lb2'];
 const address = '192.0.2.50';
 const agent = '/usr/lib/ocf/resource.d/kp2pcm/IPaddr2';
 const standby = 'crm_standby --node lb1 --update on';
-
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 describe.skipIf(!requireCluster())('a move that ends half-way', () => {
   let cluster: LiveCluster;
@@ -79,6 +77,36 @@ describe.skipIf(!requireCluster())('a move that ends half-way', () => {
     });
     await end();
     expect(seen?.longestGapMs).toBeLessThan(1500);
+    await settle();
+  });
+
+  it('leaves the address on one node where the controller is lost meanwhile', async () => {
+    const end = await disturb('lb2', 'migrate_from', 'sleep 2');
+    const leader = (await cluster.run('lb1', 'crmadmin --dc_lookup')).trim().split(' ').at(-1) ?? '';
+    const [seen] = await watched(cluster, 'the controller is lost', [address], async () => {
+      await cluster.run('lb1', standby);
+      await pause(500);
+      await cluster.run(leader, 'pkill -KILL -x pacemaker-contr');
+      await pause(10_000);
+      await waitForHolder(cluster, address, 'lb2');
+    });
+    await end();
+    expect(seen?.longestGapMs).toBeLessThan(1500);
+    await settle();
+  });
+
+  it('leaves only the new node answering where the old one cannot delete the address', async () => {
+    const ip = '#!/bin/sh\n[ "$1" = -force ] || exec /bin/ip "$@"\ngrep -v "^address del" | /bin/ip "$@"\n';
+    await cluster.write('lb1', '/root/refusing/ip', ip, '755');
+    const end = await disturb('lb1', 'stop', 'PATH=/root/refusing:$PATH');
+    const [seen] = await watched(cluster, 'it cannot be deleted', [address], async () => {
+      await cluster.run('lb1', standby);
+      await pause(5000);
+    });
+    await end();
+    expect(seen?.lost).toBe(0);
+    expect(seen?.twoOwnersMs).toBeLessThan(1000);
+    expect(await cluster.holders(address)).toEqual(['lb2']);
     await settle();
   });
 

@@ -12,11 +12,21 @@ export interface EventRow {
   /** The longest time without an answer in each run. */
   readonly gapsMs: readonly number[];
   readonly twoOwnersMs: number;
+  /** From the event until the other node answers, in the slowest run. */
+  readonly afterMs?: number;
   /** What a node that only waits has used in a minute. */
   readonly processorMs?: number;
 }
 
 export type Report = (row: EventRow) => void;
+
+/** How much of a part is measured. */
+export interface Amount {
+  readonly rounds: number;
+  readonly every: number;
+  /** The events of a pair that are wanted. */
+  readonly only: RegExp;
+}
 
 /** Notes what happens to one kind of cluster. */
 export class EventLog {
@@ -42,7 +52,8 @@ export class EventLog {
   }
 
   add(event: string, ...runs: readonly Observation[]): Promise<void> {
-    return this.note(event, runs);
+    const afterMs = Math.max(0, ...runs.map(({ afterMs = 0 }) => afterMs));
+    return this.note(event, runs, afterMs > 0 ? { afterMs } : {});
   }
 
   addIdle(event: string, processorMs: number): Promise<void> {

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
+import { readCompanion } from '../../../src/companion/read-companion.ts';
+import type { TranslateOptions } from '../../../src/translation.ts';
 import { harnessFile } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 
-/** Gives the cluster a device that really cuts a node's power, and switches fencing on. */
-export async function installFenceAgent(cluster: LiveCluster): Promise<void> {
+/** Gives the nodes the agent of a device that really cuts their power: the options of a plan that uses it. */
+export async function withFencing(cluster: LiveCluster): Promise<TranslateOptions> {
   const agent = readFileSync(harnessFile('fence_switch'), 'utf8');
   for (const node of cluster.nodes) await cluster.write(node, '/usr/sbin/fence_switch', agent, '755');
-  await cluster.run(
-    'lb1',
-    `pcs stonith create switch fence_switch pcmk_host_list="${cluster.nodes.join(' ')}" pcmk_host_check=static-list op monitor interval=60s
-     pcs property set stonith-enabled=true
-     crm_resource --wait`,
-  );
+  const text = `fencing: { devices: { power: { agent: fence_switch, nodes: [${cluster.nodes}] } } }\n`;
+  const { value } = readCompanion(text, 'kp2pcm.yaml');
+  if (!value) throw new Error('kp2pcm.yaml is not read.');
+  return { companion: value };
 }

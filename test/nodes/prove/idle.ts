@@ -1,9 +1,7 @@
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
 import { type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
-import type { LiveCluster } from '../harness/live-cluster.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type Report } from './event-row.ts';
-
-const pause = (timeMs: number) => new Promise((resolve) => setTimeout(resolve, timeMs));
 
 /** Of these units on lb1, in a minute in which nothing happens: milliseconds of processor time. */
 export async function idleCost(cluster: LiveCluster, units: string): Promise<number> {

@@ -1,14 +1,14 @@
-// npm run cluster:prove -- [--rounds N] [--every N] [PART…]: measures the scripts on nodes in namespaces, unattended, and writes
+// npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [PART…]: measures the scripts on nodes in namespaces, unattended, and writes
 // docs/measured.md. As root, on Linux. Without PART all parts, which takes hours. `rounds` is the number of measurements of each
 // kind, for `soak` the minutes. Of the clusters of `cutover`, and of the killed runs (four for each command of migrate.sh and
-// rollback.sh), one in `every` is tried. KP2PCM_SEED selects other random events for
-// `soak`, and another order for `month`.
+// rollback.sh), one in `every` is tried. `only` selects
+// events of `moves` and `reactions`; the other rows stay. KP2PCM_SEED selects other random events for `soak`, and another order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { whyNoCluster } from '../harness/requirements.ts';
 import { measureOtherWays, proveCutover } from './cutover.ts';
-import type { EventRow, Report } from './event-row.ts';
+import type { Amount, EventRow, Report } from './event-row.ts';
 import { proveFailover } from './failover.ts';
 import { proveFaults } from './faults.ts';
 import { proveIdle } from './idle.ts';
@@ -18,19 +18,17 @@ import { proveMoves } from './moves.ts';
 import { proveNfs } from './nfs.ts';
 import { proveNoFailover } from './no-failover.ts';
 import { provePartition } from './partition.ts';
+import { proveReactions } from './reactions.ts';
 import { proveRequests } from './requests.ts';
 import { keepResults } from './results.ts';
 import { proveShape, shapes } from './shapes.ts';
 import { proveSoak } from './soak.ts';
+import { proveTimers } from './timers.ts';
 import { proveUpgrade } from './upgrade.ts';
 import { say } from './watch.ts';
 
 const page = new URL('../../../docs/measured.md', import.meta.url);
 
-interface Amount {
-  readonly rounds: number;
-  readonly every: number;
-}
 /** What is done to a new cluster of so many nodes. */
 type Trial = readonly [
   nodeCount: number,
@@ -48,6 +46,9 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   failover: [[3, proveFailover]],
   idle: [[2, proveIdle]],
   moves: [[2, proveMoves]],
+  reactions: [[2, proveReactions]],
+  'timers-of-two': [[2, proveTimers]],
+  'timers-of-three': [[3, proveTimers]],
   requests: [[2, proveRequests]],
   partition: [
     [2, provePartition],
@@ -83,7 +84,7 @@ async function runPart(name: string, amount: Amount): Promise<void> {
     const cluster = await LiveCluster.boot(`prove-${process.pid}`, nodes);
     const report = (row: EventRow) => {
       rows.push(row);
-      writeFileSync(page, measuredPage(readFileSync(page, 'utf8'), keepResults(name, rows)));
+      writeFileSync(page, measuredPage(readFileSync(page, 'utf8'), keepResults(name, rows, amount.only)));
     };
     try {
       await run(cluster, report, amount);
@@ -102,13 +103,23 @@ async function main(words: readonly string[]): Promise<number> {
   const { values, positionals } = parseArgs({
     args: [...words],
     allowPositionals: true,
-    options: { rounds: { type: 'string', default: '5' }, every: { type: 'string', default: '1' } },
+    options: {
+      rounds: { type: 'string', default: '5' },
+      every: { type: 'string', default: '1' },
+      only: { type: 'string', default: '' },
+    },
   });
-  const amount = { rounds: Number(values.rounds), every: Number(values.every) };
+  const amount = {
+    rounds: Number(values.rounds),
+    every: Number(values.every),
+    only: new RegExp(values.only),
+  };
   const chosen = positionals.length > 0 ? positionals : Object.keys(parts);
-  const counted = Object.values(amount).every((number) => Number.isInteger(number) && number > 0);
+  const counted = [amount.rounds, amount.every].every((number) => Number.isInteger(number) && number > 0);
   if (!counted || chosen.some((name) => !Object.hasOwn(parts, name))) {
-    say(`usage: npm run cluster:prove -- [--rounds N] [--every N] [${Object.keys(parts).join('|')}]…`);
+    say(
+      `usage: npm run cluster:prove -- [--rounds N] [--every N] [--only PATTERN] [${Object.keys(parts).join('|')}]…`,
+    );
     return 2;
   }
   for (const name of chosen) await runPart(name, amount);

@@ -1,46 +1,66 @@
 import { fillMarkedBlocks, markdownTable } from '../../../docs/generate/marked-blocks.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { EventRow } from './event-row.ts';
 import type { Results } from './results.ts';
 
 /** docs/measured.md, with what npm run cluster:prove has measured in its place. */
-export function measuredPage(page: string, { idle = [], moves = [], ...results }: Results): string {
+export function measuredPage(page: string, all: Results): string {
+  const { idle = [], moves = [], reactions = [], ...more } = all;
+  const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], ...results } = more;
   const lines = [
     '| System | Cluster | Event | Probes | Lost | Longest gap | Address on two nodes |',
     '|---|---|---|---|---|---|---|',
     ...Object.values(results).flat().map(lineOf),
   ];
-  return fillMarkedBlocks(page, { events: eventTable([...idle, ...moves]), cluster: lines.join('\n') });
+  const away: Column[] = [
+    ['Keepalived: away', 'Keepalived', longestGap],
+    ['migrated: away', 'migrated', longestGap],
+  ];
+  const both: Column = ['migrated: both nodes answer', 'migrated', twoOwners];
+  const after: Column[] = [
+    ['Keepalived: other node after', 'Keepalived', otherAfter],
+    ['migrated: other node after', 'migrated', otherAfter],
+  ];
+  const timers = [...ofTwo, ...ofThree].map((row) => ({
+    ...row,
+    event: `${row.cluster.split('; ')[1]}: ${row.event}`,
+  }));
+  const worst = (row: EventRow) =>
+    row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, two owners for ${twoOwners(row)}`;
+  return fillMarkedBlocks(page, {
+    moves: eventTable(moves, [...away, both]),
+    reactions: eventTable([...idle, ...reactions], [...away, ...after, both]),
+    timers: eventTable(timers, [
+      ['Keepalived: away', 'Keepalived', worst],
+      ['migrated: away', 'migrated', worst],
+      ['with a fencing device', 'fencing', worst],
+    ]),
+    cluster: lines.join('\n'),
+  });
 }
 
-/** What an event costs with Keepalived and after the migration: the longest of all runs for each number of addresses. */
-function eventTable(rows: readonly EventRow[]): string {
-  const events = new Map(rows.map(({ system, event }) => [`${system} ${event}`, { system, event }]));
-  const lines = [...events.values()].map(({ system, event }) => {
-    const cells = (name: string, said: (row: EventRow) => string) =>
-      rows
-        .filter((row) => row.system === system && row.event === event && row.cluster.startsWith(name))
-        .map(said)
-        .join(', ') || '–';
-    const runs = Math.max(...rows.filter((row) => row.event === event).map(({ gapsMs }) => gapsMs.length));
-    return [
-      system,
-      event,
-      runs === 0 ? '' : String(runs),
-      cells('Keepalived', longestGap),
-      cells('migrated', longestGap),
-      cells('migrated', ({ twoOwnersMs }) => (twoOwnersMs === 0 ? '0' : seconds(twoOwnersMs))),
-    ];
-  });
-  const heads = [
-    'System',
-    'Event',
-    'Runs',
-    'Keepalived: away',
-    'migrated: away',
-    'migrated: both nodes answer',
-  ];
-  return markdownTable(heads, lines);
+type Column = readonly [head: string, side: string, said: (row: EventRow) => string];
+
+/** What an event costs with Keepalived and after the migration: the longest of all runs. */
+function eventTable(rows: readonly EventRow[], columns: readonly Column[]): string {
+  const bySystem = [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en'));
+  const lines = [...groupedBy(bySystem, ({ system, event }) => `${system} ${event}`).values()].map((own) => [
+    own[0].system,
+    own[0].event,
+    String(Math.min(...own.map(({ gapsMs }) => gapsMs.length)) || ''),
+    ...columns.map(
+      ([, side, said]) =>
+        own
+          .filter(({ cluster }) => cluster.startsWith(side))
+          .map(said)
+          .join(', ') || '–',
+    ),
+  ]);
+  return markdownTable(['System', 'Event', 'Runs', ...columns.map(([head]) => head)], lines);
 }
+
+const twoOwners = ({ twoOwnersMs }: EventRow) => (twoOwnersMs === 0 ? '0' : seconds(twoOwnersMs));
+const otherAfter = ({ afterMs }: EventRow) => (afterMs === undefined ? '' : seconds(afterMs));
 
 const longestGap = ({ gapsMs, lost, processorMs }: EventRow) =>
   processorMs === undefined

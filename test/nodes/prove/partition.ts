@@ -1,10 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { readCompanion } from '../../../src/companion/read-companion.ts';
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { harnessFile } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
 import { EventLog, type EventRow, type Report } from './event-row.ts';
+import { withFencing } from './fencing.ts';
 import { watch } from './watch.ts';
 
 const address = '192.0.2.50';
@@ -22,19 +20,13 @@ export async function provePartition(cluster: LiveCluster, report?: Report): Pro
       },
     ],
   };
-  const agent = readFileSync(harnessFile('fence_switch'), 'utf8');
-  for (const node of cluster.nodes) await cluster.write(node, '/usr/sbin/fence_switch', agent, '755');
   const rows: EventRow[] = [];
-  for (const fencing of [
-    'none',
-    `{ devices: { power: { agent: fence_switch, nodes: [${cluster.nodes}] } } }`,
-  ]) {
-    const { value } = readCompanion(`fencing: ${fencing}\n`, 'kp2pcm.yaml');
-    if (!value) throw new Error('kp2pcm.yaml is not read.');
+  for (const isFenced of [false, true]) {
+    const options = isFenced ? await withFencing(cluster) : {};
     await startKeepalived(cluster, setup);
-    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, { companion: value }));
+    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
     await mustRun(cluster, 'lb1', 'migrate.sh');
-    const name = `${cluster.nodes.length} nodes, ${fencing === 'none' ? 'no fencing' : 'a fencing device'}`;
+    const name = `${cluster.nodes.length} nodes, ${isFenced ? 'a fencing device' : 'no fencing'}`;
     const log = new EventLog(cluster, name, report);
     await cutOff(cluster, 'lb1', log);
     rows.push(...log.rows);

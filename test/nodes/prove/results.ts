@@ -11,10 +11,12 @@ export function readResults(): Results {
   return JSON.parse(readFileSync(file, 'utf8')) as Results;
 }
 
-/** The rows of a part in the place of those that it had of the same system. */
-export function keepResults(part: string, rows: readonly EventRow[]): Results {
+/** The rows of a part in the place of those that it had of the same system, and of the events that were wanted. */
+export function keepResults(part: string, rows: readonly EventRow[], only: RegExp): Results {
   const results = readResults();
-  const others = (results[part] ?? []).filter(({ system }) => rows.every((row) => row.system !== system));
+  const others = (results[part] ?? []).filter(
+    ({ system, event }) => !only.test(event) || rows.every((row) => row.system !== system),
+  );
   const kept = { ...results, [part]: [...others, ...rows] };
   const parts = Object.entries(kept).map(
     ([name, held]) => `"${name}": [\n${held.map((row) => JSON.stringify(row)).join(',\n')}\n]`,

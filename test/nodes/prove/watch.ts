@@ -7,6 +7,8 @@ export interface Observation {
   readonly lost: number;
   readonly longestGapMs: number;
   readonly twoOwnersMs: number;
+  /** From the event until the other node answers. */
+  readonly afterMs?: number;
 }
 
 /**
@@ -28,12 +30,12 @@ export async function watchEach(
   cluster: LiveCluster,
   what: string,
   addresses: readonly string[],
-  run: () => Promise<unknown>,
+  run: (beganAtMs: number) => Promise<unknown>,
   afterwardsMs = 3000,
 ): Promise<readonly Probed[]> {
   const probe = await cluster.probe(...addresses);
   await new Promise((resolve) => setTimeout(resolve, 500));
-  await run();
+  await run(probe.beganAtMs);
   await new Promise((resolve) => setTimeout(resolve, afterwardsMs));
   const seen = await probe.stop();
   for (const probed of seen) say(`${what}: ${describeProbed(probed)}`);

@@ -1,0 +1,132 @@
+import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { type Amount, EventLog, type Report } from './event-row.ts';
+import { killHolder } from './failover.ts';
+import { idleCost } from './idle.ts';
+import {
+  checkFails,
+  checkLines,
+  linkFails,
+  makeTrackedLink,
+  onLb1,
+  type PairEvent,
+  repeatEvents,
+  standby,
+  standStill,
+  trackingLines,
+} from './pair-events.ts';
+import { type Observation, observed, watchEach } from './watch.ts';
+
+const address = '192.0.2.50';
+const probed = [address, '192.0.2.52', '2001:db8:77::50'];
+const block = (keyword: string, ...lines: readonly string[]) => [`${keyword} {`, ...lines, '}'];
+
+/** A group of five members: a list of addresses, one with an option, a route, a rule, and the notifier. */
+const setupWith = (hasProcess: boolean): Setup => ({
+  lines: [
+    ...block('global_defs', 'script_user root'),
+    ...checkLines,
+    // While /run/flap is there, each result is the opposite of the last.
+    ...block('vrrp_script chk_flap', 'script /root/flap', 'interval 1', 'fall 1', 'rise 1', 'weight -5'),
+    ...block('track_file ready', 'file /run/ready', 'weight 0'),
+    ...(hasProcess ? block('vrrp_track_process cron', 'process cron') : []),
+  ],
+  instances: [
+    {
+      name: 'VI_1',
+      routerId: 51,
+      addresses: [`${address}/24`],
+      priorities: { lb1: 150, lb2: 100 },
+      lines: [
+        ...trackingLines.flatMap((line) => (line.includes('chk_service') ? [line, 'chk_flap'] : line)),
+        ...block('track_file', 'ready'),
+        ...(hasProcess ? block('track_process', 'cron') : []),
+        ...block('virtual_ipaddress_excluded', '192.0.2.52/32 scope link', '2001:db8:77::50/64'),
+        ...block('virtual_routes', '203.0.113.0/24 via 192.0.2.200 dev eth0'),
+        ...block('virtual_rules', `from ${address} table 7 priority 7`),
+        'notify /usr/bin/true',
+      ],
+    },
+  ],
+});
+
+const flap = '#!/bin/sh\n[ ! -e /run/flap ] || rmdir /run/flapped || ! mkdir /run/flapped\n';
+
+const ofBoth: readonly PairEvent[] = [
+  checkFails,
+  { ...linkFails, backUntold: true },
+  {
+    event: 'a tracked file changes',
+    leave: onLb1('echo 1 >/run/ready'),
+    comeBack: onLb1('echo 0 >/run/ready'),
+    backUntold: true,
+  },
+  {
+    event: 'a tracked link fails while a check of the other node flaps',
+    leave: async (cluster) => {
+      await cluster.run('lb2', 'touch /run/flap');
+      await pause(2000 + Math.random() * 1000);
+      return linkFails.leave(cluster);
+    },
+    comeBack: async (cluster) => {
+      await cluster.run('lb2', 'rm /run/flap');
+      await linkFails.comeBack?.(cluster);
+    },
+    backUntold: true,
+  },
+  { event: 'somebody deletes an address', leave: onLb1(`ip address del ${address}/24 dev eth0`) },
+  standStill(2500),
+  {
+    event: 'the cable of the addresses and of VRRP is pulled',
+    leave: async (cluster) => {
+      await cluster.cable('lb1', 'down');
+      await pause(3000);
+    },
+    comeBack: async (cluster) => {
+      await cluster.cable('lb1', 'up');
+      await pause(3000);
+    },
+  },
+];
+
+/** Keepalived hears of processes only in the first namespace of a kernel. */
+const processEnds: PairEvent = {
+  event: 'a tracked process ends',
+  leave: onLb1('systemctl stop cron'),
+  comeBack: onLb1('systemctl start cron'),
+  backUntold: true,
+};
+
+/** What Keepalived reacts to, and what a node costs that waits: with it and then migrated, on the same machines. */
+export async function proveReactions(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
+  const run = async (side: string, units: string, events: readonly PairEvent[]) => {
+    const log = new EventLog(cluster, side, report);
+    const [idle, death, start] = ['nothing happens', 'the node dies', 'both nodes are switched on at once'];
+    if (amount.only.test(idle)) await log.addIdle(idle, await idleCost(cluster, units));
+    await repeatEvents(cluster, events, amount, [{ probed, log }]);
+    if (amount.only.test(death)) await log.add(death, ...(await killHolder(cluster, amount.rounds)));
+    if (amount.only.test(start)) await log.add(start, ...(await startTogether(cluster, amount.rounds)));
+  };
+  await cluster.runOnAll(makeTrackedLink);
+  for (const node of cluster.nodes) await cluster.write(node, '/root/flap', flap, '755');
+  await startKeepalived(cluster, setupWith(false));
+  await run('Keepalived', 'keepalived', ofBoth);
+  await deliverBundle(cluster, 'lb1', bundleOf(setupWith(true), cluster.nodes));
+  await mustRun(cluster, 'lb1', 'migrate.sh');
+  await run('migrated', 'pacemaker corosync pcsd', [...ofBoth, processEnds, standby]);
+}
+
+/** As after a power failure. The addresses are away until the first answer; a second move would show as two owners. */
+async function startTogether(cluster: LiveCluster, rounds: number): Promise<Observation[]> {
+  const runs: Observation[] = [];
+  for (let round = 1; round <= rounds; round += 1) {
+    await Promise.all(cluster.nodes.map((node) => cluster.powerOff(node)));
+    const start = async () => {
+      await Promise.all(cluster.nodes.map((node) => cluster.powerOn(node)));
+      await waitForHolder(cluster, address, 'lb1');
+    };
+    runs.push(observed(await watchEach(cluster, 'both nodes start', [address], start, 5000)));
+  }
+  return runs;
+}
