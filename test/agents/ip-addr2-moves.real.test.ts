@@ -118,6 +118,30 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     expect(addresses(host)).toEqual(before);
   });
 
+  it('calls no client to the new node before the last route is there', async () => {
+    const host = await openHost();
+    const { known } = await neighbourOf(host, '192.0.2.10');
+    call(host, 'migrate_from', { ...list, arp_count: '1', arp_after: 'last' });
+    // Without the wait it would have ended long before.
+    expect(host.run(['sleep', '0.7']).status).toBe(success);
+    expect(known()).toContain(wrongMac);
+    host.call('route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
+    await expect.poll(known, patience).toContain(macOf(host));
+  });
+
+  it('tries again at each monitor what the kernel has refused', async () => {
+    const host = await openHost();
+    const forbid = (value: number) =>
+      host.run(['sh', '-c', `echo ${value} >/proc/sys/net/ipv6/conf/eth1/disable_ipv6`]);
+    const monitor = () => call(host, 'monitor', { ...list, CRM_meta_interval: '10000' });
+    forbid(1);
+    expect(call(host, 'migrate_from', list).log).toContain('cannot be added');
+    expect(monitor()).toMatchObject({ status: success, log: '' });
+    forbid(0);
+    expect(monitor().status).toBe(success);
+    expect(ownOf(host)).toContain('2001:db8:9::1/64');
+  });
+
   it('silences the old node, which keeps the addresses until its stop', async () => {
     const host = await openHost();
     const before = addresses(host);

@@ -94,14 +94,23 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
       expect(answer('start')).toBe(success);
       host.ip([deletion, other]);
       expect(answer('monitor')).toBe(notRunning);
-      expect(answer('stop')).toBe(success);
-      expect(answer('start')).toBe(success);
+      const recurring = () =>
+        host.call(agent, 'monitor', 'deleted', { ...parameters, CRM_meta_interval: '10000' });
+      expect(recurring()).toMatchObject({ status: success, log: expect.stringContaining('is added again') });
       expect(answer('monitor')).toBe(success);
       expect(answer('stop')).toBe(success);
+      expect(recurring().status).toBe(notRunning);
       // What another program has added is still there.
       host.ip([other.replace(' add ', ' del ')]);
     },
   );
+
+  it('end no migration with a route that the kernel refuses', () => {
+    const refused = { ...oneRoute, options: 'dev missing0' };
+    expect(host.call('route', 'start', 'refused', refused).status).toBe(failed);
+    expect(host.call('route', 'migrate_from', 'refused', refused).status).toBe(success);
+    expect(host.call('route', 'stop', 'refused', refused).status).toBe(success);
+  });
 
   it.each([
     ['route', { ...oneRoute, destination: '' }],

@@ -36,6 +36,8 @@ function trackLinks(host: RoutingHost, names: readonly string[]): (name: string)
   };
 }
 
+const route = { destination: '203.0.113.0/24', options: 'via 198.51.100.254' };
+
 /** Starts the addresses where Pacemaker believes that they run, or has been told to leave them alone. */
 function startAddresses(
   host: RoutingHost,
@@ -45,9 +47,17 @@ function startAddresses(
   const said = `<pacemaker-result>
 <cluster_options maintenance-mode="${left === 'in maintenance'}"/>
 <node name="lb1" online="true" maintenance="false"/>
+<group id="VI_1">
 <resource id="ip-VI_1" resource_agent="ocf:kp2pcm:IPaddr2" managed="${left !== 'unmanaged'}"><node name="lb1"/></resource>
+<resource id="way-out" resource_agent="ocf:kp2pcm:route" managed="true"><node name="lb1"/></resource>
+</group>
 </pacemaker-result>`;
   writeFileSync(join(host.folder, 'crm_mon'), `#!/bin/sh\ncat <<'END'\n${said}\nEND\n`, { mode: 0o755 });
+  const check = `#!/bin/sh
+[ "$*" = '--force-check --resource way-out' ] || exit
+OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destination=${route.destination} \\
+  OCF_RESKEY_options='${route.options}' exec ${agentFile('route')} monitor\n`;
+  writeFileSync(join(host.folder, 'crm_resource'), check, { mode: 0o755 });
   const variables = {
     PATH: `${host.folder}:${process.env['PATH']}`,
     OCF_RESKEY_CRM_meta_on_node: 'lb1',
@@ -84,10 +94,23 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       await expect.poll(() => told('none'), atOnce).toEqual(['1', '0']);
     });
 
-    it('of addresses that somebody deletes, which are back within a second', async () => {
+    it('of a link that flaps, of which Pacemaker hears twice a second at most, and the last state', async () => {
+      const host = await openHost();
+      const told = trackLinks(host, ['eth1']);
+      await expect.poll(() => told('eth1'), soon).toEqual(['0']);
+      const flap =
+        'for _ in $(seq 15); do ip link set eth1 up; sleep 0.03; ip link set eth1 down; sleep 0.03; done';
+      const beganMs = performance.now();
+      host.run(['sh', '-c', flap]);
+      await expect.poll(() => told('eth1').at(-1), atOnce).toBe('1');
+      expect(told('eth1').length).toBeLessThanOrEqual(2 + (performance.now() - beganMs) / 500);
+    });
+
+    it('of addresses that somebody deletes, which are back within a second, with their routes', async () => {
       const host = await openHost();
       const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
       startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
+      expect(host.call('route', 'start', 'way-out', route).status).toBe(0);
       await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive')), soon).toBe(true);
       for (const deleted of [
         ['address del 198.51.100.7/24 dev eth0'],
@@ -97,6 +120,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
         host.ip(deleted);
         expect(ownOf(host).length).toBeLessThan(21);
         await expect.poll(() => ownOf(host).length, atOnce).toBe(21);
+        await expect.poll(() => host.run(['ip', 'route']).output, atOnce).toContain(route.destination);
       }
     });
 
@@ -111,7 +135,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
         writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
         host.ip(['address del 198.51.100.1/24 dev eth0']);
         await expect.poll(() => existsSync(asked), soon).toBe(true);
-        expect(host.run(['pgrep', '-f', '^/bin/sh .*/IPaddr2 monitor']).output).toBe('');
+        expect(host.run(['pgrep', '-f', '^/bin/sh .*(/IPaddr2|AGENT.) monitor']).output).toBe('');
         expect(monitor()).toBe(statuses.notRunning);
         expect(ownOf(host)).toEqual([]);
       },
@@ -120,7 +144,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
     it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
       const host = await openHost();
       const state = join(host.folder, 'state/IPaddr2-ip-VI_1.state');
-      const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*/IPaddr2 monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/alive)")" ]; do sleep 0.05; done`;
+      const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/alive)")" ]; do sleep 0.05; done`;
       for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
         startAddresses(host, '198.51.100.1/24');
         await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive')), soon).toBe(true);

@@ -26,13 +26,17 @@ def frames(address, interface):
     header = struct.pack(">HIHBB", 0x86DD, 0x60000000, 32, 58, 255)
     yield b"\x33\x33\0\0\0\1" + mac + header + ip + group + struct.pack(">BBHI", 136, 0, total ^ 0xFFFF, flags) + target
 
-pid_file, interval, count, *entries = sys.argv[1:]
+pid_file, awaited, interval, count, *entries = sys.argv[1:]
 wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
 known = []
 for entry in entries:
     place, interface = entry.split("%")
     with contextlib.suppress(OSError):
         known += [(frame, (interface, 0)) for frame in frames(place.split("/")[0], interface)]
+states = [f"{os.path.dirname(pid_file)}/{agent}-{awaited}.state" for agent in ("route", "rule")]
+ends = time.monotonic() + 20
+while awaited and not any(map(os.path.exists, states)) and time.monotonic() < ends:
+    time.sleep(0.005)
 for _ in range(int(count)):
     for frame, interface in known:
         if read(pid_file) != str(os.getpid()):

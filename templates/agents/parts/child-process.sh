@@ -27,10 +27,10 @@ run_as_child() { # COMMAND ARGUMENT ...
   cd / && umask 0177 && exec setsid $run_as "$@"
 }
 
-# For `tries` tenths of a second at most. `sleep` also lets the shell collect the children that have ended.
+# For `tries` tenths of a second at most, or times `pause_s`. `sleep` also lets the shell collect the children that have ended.
 wait_while() { # COMMAND ARGUMENT ...
   while [ "$tries" -gt 0 ] && "$@"; do
-    sleep 0.1
+    sleep "${pause_s:-0.1}"
     tries=$((tries - 1))
   done
 }

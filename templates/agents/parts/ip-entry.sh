@@ -92,12 +92,23 @@ remove() { # WORD ...
 
 start() { with_words add "$words"; }
 
+# A failure would be the end of the whole group's migration.
+migrate_from() { (start) || :; }
+
 stop() {
   validate
+  lock_state
   with_words remove "$words"
 }
 
 is_started() {
   validate
-  with_words is_running "$words"
+  if with_words is_running "$words"; then return 0; fi
+  # Keepalived, too, adds again what has gone: the kernel takes routes along with an address or a link. parts/watch.py does not
+  # wait for the next monitor.
+  if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_SEEN_AT:-}" ]; then return 1; fi
+  lock_state
+  [ -f "$state_file" ] || return 1
+  had=$(cat "$state_file")
+  if (start); then say "$entry had gone, and is added again"; else write_state "$had" && return 1; fi
 }

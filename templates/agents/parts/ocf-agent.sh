@@ -138,6 +138,13 @@ write_state() { # WORD ...
   printf '%s\n' "$*" >"$state_file.new" && mv -f "$state_file.new" "$state_file"
 }
 
+# What Pacemaker does, and the return of what somebody has deleted, do not happen at once.
+lock_state() {
+  mkdir -p "$state_folder"
+  exec 9>"$state_file.lock"
+  flock -w 10 9 || say 'the lock is held by somebody else for too long'
+}
+
 is_started() {
   [ -f "$state_file" ]
 }

@@ -28,6 +28,8 @@ KEPT_S = 10
 LOOK_S, LOOK_AGAIN_S = 60, 5
 # Between two looks at the addresses: a start adds many, and the kernel tells of each.
 PAUSE_S = 0.2
+# Between two values of an attribute. The transition-delay begins again at each, so a link that flaps would hold up all.
+CALM_S = 0.5
 RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
 
 
@@ -78,7 +80,7 @@ class Tracked:
         self.name, self.settings, self.words = name, settings, words
         self.attribute = settings["name"]
         self.value = self.told = None
-        self.due = 0.0
+        self.due = self.tell_due = 0.0
         self.prepare()
 
     def prepare(self):
@@ -92,12 +94,15 @@ class Tracked:
             say("%s: %s" % (self.name, why))
         self.value = value
 
-    def tell(self):
-        """Whether Pacemaker knows."""
-        if self.value not in (None, self.told):
+    def is_untold(self):
+        return self.value not in (None, self.told)
+
+    def tell(self, now):
+        """False if Pacemaker does not answer."""
+        if self.is_untold() and now >= self.tell_due:
             if ask("attrd_updater", "-n", self.attribute, "-U", self.value, "-d", "0") is None:
                 return False
-            self.told = self.value
+            self.told, self.tell_due = self.value, now + CALM_S
         return True
 
     def step(self, now):
@@ -361,7 +366,7 @@ class Watch:
 
     def tell(self, now):
         """An attribute daemon that does not answer is not asked for each attribute, or all else would wait."""
-        if now >= self.tell_due and not all(one.tell() for one in self.tracked.values()):
+        if now >= self.tell_due and not all(one.tell(now) for one in self.tracked.values()):
             self.tell_due = time.monotonic() + 1
 
     def look_soon(self, now):
@@ -369,6 +374,7 @@ class Watch:
 
     def wait(self, now):
         due = [one.ends if one.child else one.due for one in [*self.tracked.values(), *self.former]]
+        due += [max(one.tell_due, self.tell_due) for one in self.tracked.values() if one.is_untold()]
         ends = min([now + 1, self.addresses_due, *due])
         ready = select.select([self.kernel, WOKEN], [], [], max(0.0, ends - time.monotonic()))[0]
         if WOKEN in ready and signal.SIGHUP in os.read(WOKEN, 4096):
@@ -432,7 +438,8 @@ class Watch:
         there = addresses() if held else ()
         missing = [name for name, (entries, _) in held.items() if there and not there.issuperset(map(key_of, entries))]
         # A script may take them away in maintenance mode, and an agent may not have been asked to stop.
-        running = resources(cluster_in_charge()) if missing else {}
+        cluster = cluster_in_charge() if missing else None
+        running = resources(cluster)
         for name in missing:
             if name in self.helpers:
                 self.addresses_due = self.addresses_seen + 1
@@ -440,7 +447,9 @@ class Watch:
                 say("%s: somebody has deleted an address" % name)
                 # It looks again, since Pacemaker may just be moving them.
                 environment = held[name][1]
-                self.helpers[name] = subprocess.Popen(["/bin/sh", environment["AGENT"], "monitor"], env=environment)
+                again = """/bin/sh "$AGENT" monitor; for route; do crm_resource --force-check --resource "$route"; done"""
+                self.helpers[name] = subprocess.Popen(["/bin/sh", "-c", again, "sh", *routes_with(cluster, name)],
+                                                      env=environment)
 
     def compare_beliefs(self):
         """Whether Pacemaker believes something that is not so, which has to be looked at again soon."""
@@ -486,6 +495,12 @@ def resources(cluster):
             for one in (() if cluster is None else cluster.iter("resource"))
             if ":kp2pcm:" in one.get("resource_agent", "") and one.get("managed") != "false"
             and one.get("resource_agent").endswith(("IPaddr2", "address", "addresses"))}
+
+
+def routes_with(cluster, name):
+    """Those in the group of a resource, in their order. The kernel removes with an address the routes that need it."""
+    return [one.get("id") for group in cluster.iter("group") if any(member.get("id") == name for member in group)
+            for one in group if one.get("resource_agent", "").endswith(":kp2pcm:route") and one.get("managed") != "false"]
 
 
 def is_idle(cluster):
