@@ -4,7 +4,6 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { defaultRelease } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { Companion } from '../companion/companion.ts';
-import { ableToMigrate } from '../plan/address-forms.ts';
 import { distinctRuleIds, ElementIds } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
@@ -20,6 +19,7 @@ import type {
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import { joinAddresses } from './addresses/address-list.ts';
+import { withMigration } from './addresses/migration.ts';
 import { type MovingGroup, nameGroups } from './addresses/moving-group.ts';
 import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -99,7 +99,7 @@ function planOf(
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups, constraints } = context;
-  const resources = withMigration(completeGroups(made), groups);
+  const { resources, orders } = withMigration(completeGroups(made), groups);
   const instances = groups.map(planInstance);
   const fatesByRule = made.flatMap(({ fates = [], rule }) => fates.map((fate) => ({ ...fate, rule })));
   const settled = settleFates(cluster.configurations, readerLines, fatesByRule);
@@ -118,7 +118,7 @@ function planOf(
     resources,
     constraints: distinctRuleIds(constraints, resources),
     colocations: made.flatMap(({ colocations = [] }) => colocations),
-    orders: made.flatMap(({ orders = [] }) => orders),
+    orders: [...made.flatMap((contribution) => contribution.orders ?? []), ...orders],
     ...(followed.length > 0 && { followed }),
     fencingLevels: made.flatMap(({ fencingLevels = [] }) => fencingLevels),
     alerts: made.flatMap(({ alerts = [] }) => alerts),
@@ -215,35 +215,6 @@ function completeGroups(made: readonly Contribution[]): Resource[] {
       const more = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
       return { ...resource, members, meta: Object.assign({}, ...more, resource.meta) };
     });
-}
-
-/**
- * Marks what migrates: it is on the new node before it leaves the old one. What stands behind a member that cannot is stopped
- * with it, as are addresses that follow a database.
- */
-function withMigration(resources: readonly Resource[], groups: readonly MovingGroup[]): Resource[] {
-  const byId = new Map(resources.map((resource) => [resource.id, resource]));
-  const migrating = new Set<string>();
-  for (const { id, form, following } of groups) {
-    const group = byId.get(id);
-    if (form !== 'migrating' || following || group?.kind !== 'group') continue;
-    for (const member of group.members) {
-      const resource = byId.get(member);
-      if (resource?.kind !== 'primitive' || !ableToMigrate.test(resource.agent)) break;
-      // The new node would find the address on the old one.
-      if (
-        /(?:^| )[^ /]*:/.test(resource.attributes['ip'] ?? '') &&
-        resource.attributes['nodad'] === undefined
-      )
-        break;
-      migrating.add(member);
-    }
-  }
-  return resources.map((resource) =>
-    migrating.has(resource.id)
-      ? { ...resource, meta: { ...resource.meta, 'allow-migrate': 'true' } }
-      : resource,
-  );
 }
 
 function planInstance(group: MovingGroup): PlanInstance {

@@ -11,8 +11,8 @@ import { requireTool } from '../require-tool.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 
 /** An address, and squid, which notify scripts start and stop with it. */
-function managedService(): Plan {
-  const lines = 'notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"';
+function managedService(more = ''): Plan {
+  const lines = `notify_master "systemctl start squid"\nnotify_backup "systemctl stop squid"\n${more}`;
   return planNodes(vrrpPair({ lines }), { manageServices: true }).plan;
 }
 
@@ -82,6 +82,14 @@ describe.skipIf(!['cibadmin', 'crm_simulate'].every(requireTool))('Pacemaker’s
       ...migration('lb1', 'lb2'),
       'squid start on lb2',
     ]);
+  });
+
+  it('begins no migration before the service has stopped, with a route between them too', () => {
+    const simulation = new Simulation(managedService('virtual_routes {\n10.9.0.0/16 dev eth0\n}'));
+    simulation.play();
+    expect(simulation.play(...failed(1))).toEqual(['squid stop on lb1', 'squid start on lb1']);
+    simulation.cut('lb1');
+    expect(simulation.play().slice(0, 2)).toEqual(['squid stop on lb1', 'ip-VI_1 migrate_to on lb1']);
   });
 
   it('starts it again in its place when it fails, and leaves the address alone', () => {
