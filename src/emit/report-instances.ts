@@ -1,5 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { migratingIn } from '../plan/address-forms.ts';
+import { pauseFactor, restMs, tokenFactor } from '../plan/link-timers.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../plan/plan.ts';
 import { secondsInWords } from '../plan/seconds-in-words.ts';
 
@@ -114,6 +115,7 @@ export function reportMoves(plan: Plan) {
   const away = addresses.filter(({ resource }) => !migrating.has(resource));
   return {
     staying: away.length < addresses.length,
+    hasVirtualMac: plan.resources.some((one) => 'agent' in one && one.agent === 'ocf:kp2pcm:vmac'),
     away: listOf(away.map(({ address }) => address)),
   };
 }
@@ -126,13 +128,10 @@ export function silentAddresses({ instances }: Pick<Plan, 'instances'>): string 
   return listOf([...new Set(silent)]);
 }
 
-/** Measured (docs/measured.md): an address is up 2.2 times the token and 0.25 s after its node has failed. */
-const [tokenFactor, startMs] = [2.2, 250];
-
 /** How long a failover takes until all addresses are up, and how much of it is due to resources that start one by one. */
 export function reportFailover({ cluster, instances }: Pick<Plan, 'cluster' | 'instances'>) {
   const { tokenMs, failoverMs, fencing } = cluster;
-  const laterMs = failoverMs - tokenMs * tokenFactor - startMs;
+  const laterMs = failoverMs - tokenMs * tokenFactor - restMs;
   const before = groupedBy(instances, (instance) => secondsInWords(instance.failoverMs));
   const times = [...before].map(([time, own]) =>
     before.size === 1 ? time : `${time} for ${listOf(own.map(({ group }) => group))}`,
@@ -141,6 +140,7 @@ export function reportFailover({ cluster, instances }: Pick<Plan, 'cluster' | 'i
     after: secondsInWords(failoverMs),
     /** Empty where nobody notices. */
     later: laterMs < 250 ? '' : secondsInWords(laterMs),
+    pause: secondsInWords(Math.floor((tokenMs * pauseFactor) / 100) * 100),
     isFenced: fencing === 'devices',
     before: times.join(', '),
   };

@@ -7,3 +7,11 @@ export function linkTimers(tokenMs: number, linkCount: number): Readonly<Record<
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
   return { ping_interval: '200', ping_timeout: `${timeoutMs}`, pong_count: '1' };
 }
+
+/**
+ * Measured with token_coefficient 0 and transition-delay: the address is up on another node 2.2 × token (token and consensus)
+ * plus 0.1 to 0.3 s after a node failed. A node that pauses for less than 2 × token keeps it.
+ */
+export const tokenFactor = 2.2;
+export const restMs = 250;
+export const pauseFactor = 2;

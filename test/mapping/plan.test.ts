@@ -321,19 +321,18 @@ describe('the cluster', () => {
   });
 
   it.each([
-    ['', 1000],
-    ['advert_int 2', 2000],
-    ['advert_int 5', 5000],
+    ['', 1000, 100, 1300],
+    ['advert_int 2', 2000, 100, 2500],
+    ['advert_int 10', 10_000, 100, 12_500],
+    ['', 1000, 254, 1250],
   ])(
-    'with %j has the token with which failover takes as long as it usually did',
-    (line, advertIntervalMs) => {
-      const plan = pair({ lines: line });
-      const longest = Math.min(...plan.instances.map(({ failoverMs }) => failoverMs));
-      const { tokenMs } = plan.cluster;
-      const usual = longest - advertIntervalMs / 2;
-      // To the nearest 50 ms. A shorter one would take a node for failed that only pauses.
-      expect(tokenMs % 50).toBe(0);
-      expect(Math.abs(tokenMs * 2.2 + 250 - usual)).toBeLessThanOrEqual(25 * 2.2);
+    'with %j (%i ms) and a backup of priority %i has the token %i: a pause of 2.5 adverts moves nothing, a death takes no longer',
+    (line, advertIntervalMs, priority, tokenMs) => {
+      const node = (own: number) => vrrpInstance({ lines: line, priority: own });
+      const { plan } = planNodes({ lb1: node(priority + 1), lb2: node(priority) });
+      expect(plan.cluster.tokenMs).toBe(tokenMs);
+      expect(2 * tokenMs).toBeGreaterThanOrEqual(2.5 * advertIntervalMs);
+      expect(plan.cluster.failoverMs).toBeLessThanOrEqual(plan.instances[0]?.failoverMs ?? 0);
       expect(plan.properties).toContainEqual(
         expect.objectContaining({ name: 'transition-delay', value: '100ms' }),
       );

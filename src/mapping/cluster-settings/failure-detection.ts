@@ -4,6 +4,7 @@ import { masterDownMs as masterDownOf } from '../../keepalived/election/timers.t
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { AddressForm } from '../../plan/address-forms.ts';
+import { pauseFactor, restMs, tokenFactor } from '../../plan/link-timers.ts';
 import { secondsInWords } from '../../plan/seconds-in-words.ts';
 import { agentOfAddress } from '../addresses/address-agent.ts';
 import { isPlain } from '../addresses/address-list.ts';
@@ -20,8 +21,7 @@ export const failureDetection: Rule = {
   apply(context) {
     const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
     const told = context.options.companion?.cluster.tokenMs;
-    const usualMs = Math.min(...context.groups.map(usualKeepalivedFailoverMs));
-    const tokenMs = told?.value ?? tokenFor(usualMs);
+    const tokenMs = told?.value ?? tokenFor(context.groups);
     const afterMs = expectedFailoverMs(tokenMs, context.groups);
     const lines = context.groups
       .flatMap(({ source }) => configuredIn(source))
@@ -113,13 +113,6 @@ function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirectiv
 /** libknet looks every 200 ms: with a shorter token, nodes that only pause for a moment are considered failed. */
 const shortestTokenMs = 400;
 
-/**
- * Measured with token_coefficient 0 and transition-delay: the address is up on another node 2.2 × token (token and consensus)
- * plus 0.1 to 0.3 s after a node failed.
- */
-const tokenFactor = 2.2;
-const restMs = 250;
-
 /** Keepalived's time from an unexpected failure of the master to the takeover by this node. */
 function masterDownMs({ advertIntervalMs, downTimerAdverts, priority, version }: VrrpInstance): number {
   const timers = {
@@ -150,12 +143,25 @@ function fastestBackup(group: MovingGroup, takeoverMs: (backup: VrrpInstance) =>
 }
 
 /**
- * The longest token with which failover is not slower than Keepalived's usually is. A node that pauses for less than that
- * keeps its addresses.
+ * The longest token with which failover is not slower than Keepalived's usually is. Longer where a pause of two and a half
+ * adverts needs that, but never slower than Keepalived's longest.
  */
-function tokenFor(usualFailoverMs: number): number {
-  return Math.max(shortestTokenMs, Math.round((usualFailoverMs - restMs) / tokenFactor / 50) * 50);
+function tokenFor(groups: readonly MovingGroup[]): number {
+  const least = (timeMs: (group: MovingGroup) => number) => Math.min(...groups.map(timeMs));
+  const stepsFor = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
+  const advertMs = least((group) => fastestBackup(group, ({ advertIntervalMs }) => advertIntervalMs.value));
+  const calm = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
+  const [usual, longest] = [
+    stepsFor(least(usualKeepalivedFailoverMs)),
+    stepsFor(least(keepalivedFailoverMs)),
+  ];
+  return Math.max(
+    shortestTokenMs,
+    tokenStepMs * Math.max(Math.round(usual), Math.min(calm, Math.floor(longest))),
+  );
 }
+
+const tokenStepMs = 50;
 
 /** What to expect of a token, until all addresses of every group are up: a group starts them one after the other. */
 function expectedFailoverMs(tokenMs: number, groups: readonly MovingGroup[]): number {
