@@ -1,7 +1,7 @@
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Artefact, TranslateOptions } from '../../../src/translation.ts';
 import { planNodes } from '../../memory-tree.ts';
-import { keepalivedConf, type Setup } from './keepalived-nodes.ts';
+import { keepalivedConf, type Setups } from './keepalived-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
 import type { Ended } from './run-command.ts';
 
@@ -12,7 +12,7 @@ export const workFolder = '/var/lib/kp2pcm/live';
 
 /** What kp2pcm writes for these nodes. */
 export function bundleOf(
-  setup: Setup,
+  setup: Setups,
   nodes: readonly string[],
   options: TranslateOptions = {},
 ): readonly Artefact[] {

@@ -6,7 +6,7 @@
 #   renew NODE              a new machine in the place of one that is off: nothing is left of its disk
 #   power-off NODE          the cable first, then every process, as in a power cut
 #   cable NODE up|down
-#   enter NODE COMMAND...   runs a command in a node; in client and monitor with this machine's own programs
+#   enter NODE COMMAND...   runs a command in a node; in client, monitor and other machines with this machine's own programs
 set -euo pipefail
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
@@ -137,9 +137,7 @@ power_off() { # NODE
 
 enter() { # NODE COMMAND...
   local pid
-  case $1 in
-    client | monitor) exec ip netns exec "$@" ;;
-  esac
+  if [[ ! -d $run/nodes/$1 ]]; then exec ip netns exec "$@"; fi
   pid=$(pid_of "$1")
   if [[ -z $pid ]]; then
     echo "$1 is not running" >&2

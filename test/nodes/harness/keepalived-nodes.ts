@@ -21,6 +21,12 @@ export interface Setup {
   readonly lines?: readonly string[];
 }
 
+/** The same for all nodes, or one for each. */
+export type Setups = Setup | ((node: string) => Setup);
+const setupOn = (setup: Setups, node: string) => (typeof setup === 'function' ? setup(node) : setup);
+
+export const block = (head: string, ...lines: readonly string[]): string[] => [`${head} {`, ...lines, '}'];
+
 const addressOf = (text: string) => text.replace(/\/.*/, '');
 export const addressesOf = ({ instances }: Setup) =>
   instances.flatMap(({ addresses }) => addresses.map(addressOf));
@@ -32,7 +38,8 @@ export function bestNode({ priorities }: Instance): string {
 }
 
 /** The keepalived.conf of a node. */
-export function keepalivedConf({ instances, lines = [] }: Setup, node: string): string {
+export function keepalivedConf(setup: Setups, node: string): string {
+  const { instances, lines = [] } = setupOn(setup, node);
   const blocks = instances.map(({ routerId: id, interface: device = 'eth0', priorities, ...instance }) => {
     const priority = priorities[node];
     if (priority === undefined) return '';
@@ -46,7 +53,7 @@ export function keepalivedConf({ instances, lines = [] }: Setup, node: string): 
 /** Writes the files, enables and starts Keepalived on these nodes, and waits until each instance is where it belongs. */
 export async function startKeepalived(
   cluster: LiveCluster,
-  setup: Setup,
+  setup: Setups,
   nodes: readonly string[] = cluster.nodes,
 ): Promise<void> {
   for (const node of nodes)
@@ -54,7 +61,7 @@ export async function startKeepalived(
   await Promise.all(
     nodes.map((node) => cluster.run(node, 'systemctl enable --now keepalived.service 2>/dev/null')),
   );
-  await waitForBestNodes(cluster, setup);
+  await waitForBestNodes(cluster, setupOn(setup, nodes[0] ?? ''));
 }
 
 /** Waits until each address is on the node with the best priority, and nowhere else. */

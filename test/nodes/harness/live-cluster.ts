@@ -128,7 +128,24 @@ export class LiveCluster {
 
   /** Probes these addresses from the client every 10 ms until it is stopped. */
   probe(...addresses: readonly string[]): Promise<Probe> {
-    return Probe.start(this.inside('python3', harnessFile('probe.py'), ...addresses));
+    return this.probeFrom('client', ...addresses);
+  }
+
+  /** The same from a machine that `network` has made. */
+  probeFrom(machine: string, ...addresses: readonly string[]): Promise<Probe> {
+    return Probe.start(this.inside('python3', harnessFile('probe.py'), machine, ...addresses));
+  }
+
+  /**
+   * Runs a shell script where the segment is, to make further networks; a node loses them with its power. Each machine is a
+   * namespace of ip-netns. `plug BRIDGE MACHINE INTERFACE ADDRESS…` lays a cable, whose near end is MACHINE-INTERFACE.
+   */
+  async network(script: string): Promise<void> {
+    const plug = `plug() {
+      ip link add "$2-$3" up master "$1" type veth peer name "$3" netns "$2"; ip -n "$2" link set "$3" up
+      for address in "\${@:4}"; do ip -n "$2" address add "$address" dev "$3"; done
+    }`;
+    await outputOf(this.inside('bash', '-ec', `${plug}\n${script}`));
   }
 
   /** The nodes that have an address on an interface other than lo, in the order of the nodes. */

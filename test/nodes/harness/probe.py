@@ -1,4 +1,4 @@
-"""probe.py ADDRESS...: probes addresses of the test cluster every 10 ms until its standard input ends, and prints what it
+"""probe.py CLIENT ADDRESS...: probes addresses of the test cluster every 10 ms until its standard input ends, and prints what it
 saw as JSON, one object per address. Runs in the cluster's namespaces (see keeper.sh), as root.
 
 From the client: an ICMP echo through the client's own neighbour cache, as any client's packet goes; the node that answered
@@ -84,10 +84,10 @@ class Target:
         return b"\x33\x33" + group[12:] + own_mac + b"\x86\xdd" + ip + message
 
 
-targets = [Target(text, index) for index, text in enumerate(sys.argv[1:])]
+targets = [Target(text, index) for index, text in enumerate(sys.argv[2:])]
 by_address = {target.packed: target for target in targets}
 
-enter("client")
+enter(sys.argv[1])
 senders = {
     4: socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP),
     6: socket.socket(socket.AF_INET6, socket.SOCK_RAW, socket.IPPROTO_ICMPV6),
@@ -96,7 +96,9 @@ for sender in senders.values():
     sender.setblocking(False)
     sender.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)  # answers are read below
 echoes = [listen(0x0800), listen(0x86DD)]
-enter("monitor")
+# Other networks have no monitor.
+if sys.argv[1] == "client":
+    enter("monitor")
 asker = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
 asker.bind(("eth0", 0))
 own_mac = asker.getsockname()[4]

@@ -3,6 +3,9 @@ import { execFileSync } from 'node:child_process';
 /** Programs that the harness runs on this machine. */
 const programs = ['debootstrap', 'flock', 'ip', 'nsenter', 'openssl', 'python3', 'unshare'];
 
+/** Whether this runs in the kernel of in-kernel.sh. */
+export const isUserMode = process.env['KP2PCM_KERNEL'] === 'user-mode';
+
 /** Why no test cluster can run on this machine; undefined if it can. */
 export function whyNoCluster(): string | undefined {
   if (process.platform !== 'linux') return `it is made of Linux namespaces, and this is ${process.platform}`;

@@ -14,6 +14,8 @@ export interface EventRow {
   readonly twoOwnersMs: number;
   /** From the event until the other node answers, in the slowest run. */
   readonly afterMs?: number;
+  /** Of connections that were open all the time; `sent` and `lost` are new ones then. */
+  readonly broken?: number;
   /** What a node that only waits has used in a minute. */
   readonly processorMs?: number;
 }
@@ -58,6 +60,10 @@ export class EventLog {
 
   addIdle(event: string, processorMs: number): Promise<void> {
     return this.note(event, [], { processorMs });
+  }
+
+  addConnections(event: string, sent: number, lost: number, broken: number): Promise<void> {
+    return this.note(event, [], { sent, lost, broken });
   }
 
   private async note(

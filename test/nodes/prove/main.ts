@@ -6,7 +6,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { whyNoCluster } from '../harness/requirements.ts';
+import { isUserMode, whyNoCluster } from '../harness/requirements.ts';
+import { proveBalancer } from './balancer.ts';
 import { measureOtherWays, proveCutover } from './cutover.ts';
 import type { Amount, EventRow, Report } from './event-row.ts';
 import { proveFailover } from './failover.ts';
@@ -15,6 +16,7 @@ import { proveIdle } from './idle.ts';
 import { measuredPage } from './measured-page.ts';
 import { proveMonth } from './month.ts';
 import { proveMoves } from './moves.ts';
+import { proveNetworks } from './networks.ts';
 import { proveNfs } from './nfs.ts';
 import { proveNoFailover } from './no-failover.ts';
 import { provePartition } from './partition.ts';
@@ -57,23 +59,17 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   faults: [[3, proveFaults]],
   upgrade: [[3, proveUpgrade]],
   nfs: [[2, (cluster, report) => proveNfs(cluster, 700, report)]],
-  month: [
-    [
-      2,
-      async (cluster, report) => {
-        for (const surprise of await proveMonth(cluster, report)) say(surprise);
-      },
-    ],
-  ],
+  month: [[2, proveMonth]],
   soak: [
     [
       3,
-      async (cluster, report, { rounds }) => {
+      (cluster, report, { rounds }) => {
         const end = Date.now() + rounds * 60_000;
-        for (const surprise of await proveSoak(cluster, () => Date.now() > end, report)) say(surprise);
+        return proveSoak(cluster, () => Date.now() > end, report);
       },
     ],
   ],
+  ...(isUserMode && { balancer: [[2, proveBalancer]], networks: [[2, proveNetworks]] }),
 };
 
 /** Keeps what a part reports, row by row: an end before time loses nothing. */
@@ -87,7 +83,9 @@ async function runPart(name: string, amount: Amount): Promise<void> {
       writeFileSync(page, measuredPage(readFileSync(page, 'utf8'), keepResults(name, rows, amount.only)));
     };
     try {
-      await run(cluster, report, amount);
+      const surprises = await run(cluster, report, amount);
+      for (const text of Array.isArray(surprises) ? surprises : [])
+        if (typeof text === 'string') say(`Otherwise than expected: ${text}`);
     } finally {
       await cluster.down();
     }

@@ -5,7 +5,7 @@ import type { Results } from './results.ts';
 
 /** docs/measured.md, with what npm run cluster:prove has measured in its place. */
 export function measuredPage(page: string, all: Results): string {
-  const { idle = [], moves = [], reactions = [], ...more } = all;
+  const { idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
   const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], ...results } = more;
   const lines = [
     '| System | Cluster | Event | Probes | Lost | Longest gap | Address on two nodes |',
@@ -35,8 +35,23 @@ export function measuredPage(page: string, all: Results): string {
       ['migrated: away', 'migrated', worst],
       ['with a fencing device', 'fencing', worst],
     ]),
+    balancer: crossTable(
+      balancer,
+      ({ sent, lost, broken }) => `${broken || '**0**'} broken, ${lost || '**0**'} of ${sent} failed`,
+    ),
+    networks: crossTable(networks, (row) => (row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`)),
     cluster: lines.join('\n'),
   });
+}
+
+/** A row for each event, a column for each kind of cluster. */
+function crossTable(rows: readonly EventRow[], said: (row: EventRow) => string): string {
+  const clusters = [...new Set(rows.map(({ cluster }) => cluster))];
+  const lines = [...groupedBy(rows, ({ event }) => event)].map(([event, own]) => [
+    event,
+    ...clusters.map((name) => own.filter(({ cluster }) => cluster === name).map(said)[0] ?? '–'),
+  ]);
+  return markdownTable(['Event', ...clusters], lines);
 }
 
 type Column = readonly [head: string, side: string, said: (row: EventRow) => string];

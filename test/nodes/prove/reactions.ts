@@ -1,5 +1,5 @@
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { block, type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { type Amount, EventLog, type Report } from './event-row.ts';
 import { killHolder } from './failover.ts';
@@ -20,7 +20,6 @@ import { type Observation, observed, watchEach } from './watch.ts';
 
 const address = '192.0.2.50';
 const probed = [address, '192.0.2.52', '2001:db8:77::50'];
-const block = (keyword: string, ...lines: readonly string[]) => [`${keyword} {`, ...lines, '}'];
 
 /** A group of five members: a list of addresses, one with an option, a route, a rule, and the notifier. */
 const setupWith = (hasProcess: boolean): Setup => ({

@@ -1,0 +1,172 @@
+import type { TranslateOptions } from '../../../src/translation.ts';
+import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { type Connections, serve, withConnections } from '../harness/connections.ts';
+import { block, type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { EventLog, type Report } from './event-row.ts';
+import { say } from './watch.ts';
+
+const [nat, direct, marked] = ['192.0.2.50', '192.0.2.51', '192.0.2.52'];
+const [first, second, sorry] = ['10.9.0.11', '10.9.0.12', '10.9.0.13'];
+
+const virtualServer = (name: string, kind: string, servers: readonly string[], ...more: readonly string[]) =>
+  block(
+    `virtual_server ${name}`,
+    ...['delay_loop 2', 'lvs_sched rr', `lvs_method ${kind}`, 'protocol TCP', ...more],
+    ...servers.flatMap((server) =>
+      block(`real_server ${server} 80`, ...block('TCP_CHECK', 'connect_timeout 1', 'retry 1')),
+    ),
+  );
+
+const setup: Setup = {
+  lines: [
+    ...block('global_defs', 'lvs_sync_daemon eth1 inst VI_1'),
+    ...virtualServer(`${nat} 80`, 'NAT', [first, second], `sorry_server ${sorry} 80`),
+    ...virtualServer(`${direct} 80`, 'DR', ['192.0.2.111', '192.0.2.112']),
+    ...virtualServer('fwmark 7', 'DR', ['192.0.2.111', '192.0.2.112']),
+  ],
+  instances: [
+    {
+      name: 'VI_1',
+      routerId: 51,
+      addresses: [nat, direct, marked].map((address) => `${address}/24`),
+      priorities: { lb1: 150, lb2: 100 },
+      // The gateway of the servers behind NAT.
+      lines: block('virtual_ipaddress_excluded', '10.9.0.254/24 dev eth1'),
+    },
+  ],
+};
+
+/** Servers for NAT on a segment of their own, and those for direct routing on the clients'. */
+const network = `
+ip link add back up type bridge
+for name in nat direct; do ip netns add $name; ip -n $name link set lo up; done
+plug back nat eth0 ${first}/24 ${second}/24 ${sorry}/24
+ip -n nat route add default via 10.9.0.254
+ip netns exec direct sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+for address in ${direct} ${marked}; do ip -n direct address add $address/32 dev lo; done
+plug segment direct eth0 192.0.2.111/24 192.0.2.112/24
+for number in 1 2; do
+  plug back lb$number eth1 10.9.0.$number/24
+  ip netns exec lb$number sysctl -qw net.ipv4.ip_forward=1
+  tc -n lb$number qdisc add dev eth0 ingress
+  tc -n lb$number filter add dev eth0 ingress protocol ip u32 match ip dst ${marked} action skbedit mark 7
+done`;
+
+/** The manual step of MIGRATION.md where ldirectord balances. What Keepalived has started is still there. */
+const startSyncDaemons =
+  'for role in master backup; do ipvsadm --start-daemon $role --mcast-interface eth1 --syncid 51 2>/dev/null || true; done';
+
+/** A pair that balances, a client, and what it has seen. */
+class Balancing {
+  readonly surprises: string[] = [];
+  readonly #cluster: LiveCluster;
+  readonly #report: Report | undefined;
+  readonly #running = new Map<string, () => void>();
+  side = 'Keepalived';
+
+  constructor(cluster: LiveCluster, report?: Report) {
+    this.#cluster = cluster;
+    this.#report = report;
+  }
+
+  /** Exactly these servers behind NAT run; waits until the checks know. */
+  async leaveRunning(...servers: readonly string[]): Promise<void> {
+    for (const [server, end] of this.#running)
+      if (!servers.includes(server) && this.#running.delete(server)) end();
+    for (const server of servers)
+      if (!this.#running.has(server)) this.#running.set(server, serve(this.#cluster, 'nat', server));
+    await pause(12_000);
+  }
+
+  /**
+   * No connection that is open may break, and new ones go to these servers behind NAT.
+   *
+   * @param moves new connections may fail then, as with Keepalived
+   */
+  async play(
+    event: string,
+    servers: readonly string[],
+    run: () => Promise<unknown>,
+    moves = false,
+  ): Promise<void> {
+    const seen = await withConnections(this.#cluster, [nat, direct, marked], async () => {
+      await run();
+      await pause(5000);
+    });
+    const sum = (count: (one: Connections) => number) => seen.reduce((all, one) => all + count(one), 0);
+    const [failed, broken] = [sum((one) => one.failed), sum((one) => one.broken)];
+    const answering = Object.keys(seen[0]?.servers ?? {}).sort();
+    const what = `${this.side}, ${event}: ${JSON.stringify(seen)}`;
+    say(what);
+    if (broken > 0 || (failed > 0 && !moves) || answering.join() !== servers.join())
+      this.surprises.push(what);
+    await new EventLog(this.#cluster, this.side, this.#report).addConnections(
+      event,
+      sum((one) => one.sent),
+      failed,
+      broken,
+    );
+  }
+
+  /** What happens to a balancer, whoever has its addresses. */
+  async playEvents(leave: string, comeBack: string): Promise<void> {
+    const move = (node: string, script: string, holder: string) => async () => {
+      await this.#cluster.run(node, script);
+      await waitForHolder(this.#cluster, nat, holder);
+    };
+    const both = [first, second];
+    await this.play('the active node leaves', both, move('lb1', leave, 'lb2'), true);
+    await this.play('it returns', both, move('lb1', comeBack, 'lb1'), true);
+    const cables = (state: string) =>
+      this.#cluster.network(`ip link set port-lb1 ${state}; ip link set lb1-eth1 ${state}`);
+    const fail = async () => {
+      await cables('down');
+      await pause(8000);
+    };
+    await this.play('its cables are pulled', both, fail, true);
+    await cables('up');
+    await this.leaveRunning(second, sorry);
+    await waitForHolder(this.#cluster, nat, 'lb1');
+    await this.play('a real server has failed', [second], async () => {});
+    await this.leaveRunning(sorry);
+    await this.play('all have failed: the sorry server', [sorry], async () => {});
+    await this.leaveRunning(first, second, sorry);
+  }
+}
+
+/**
+ * A load balancer in a kernel with IPVS: NAT with a sorry server, direct routing, a firewall mark, and the sync daemon.
+ * With Keepalived, then migrated with each way of `--lvs`.
+ *
+ * @returns what was otherwise than it should be
+ */
+export async function proveBalancer(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
+  await cluster.network(network);
+  const pair = new Balancing(cluster, report);
+  serve(cluster, 'direct', '192.0.2.111', '192.0.2.112', direct, marked);
+  await pair.leaveRunning(first, second, sorry);
+  await startKeepalived(cluster, setup);
+  await pair.playEvents('systemctl stop keepalived', 'systemctl start keepalived');
+  const ways: readonly TranslateOptions[] = [{ lvs: 'keepalived' }, { lvs: 'ldirectord' }];
+  for (const options of ways) {
+    pair.side = `--lvs ${options.lvs}`;
+    const run =
+      (script: string, words = '') =>
+      async () =>
+        say(await mustRun(cluster, 'lb1', script, words));
+    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
+    await pair.leaveRunning(second, sorry);
+    await pair.play('migrate.sh, while a real server is down', [second], run('migrate.sh'));
+    if (options.lvs === 'ldirectord') await cluster.runOnAll(startSyncDaemons);
+    await pair.leaveRunning(first, second, sorry);
+    await pair.playEvents('crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
+    await pair.leaveRunning(second, sorry);
+    await pair.play(
+      'rollback.sh, while a real server is down',
+      [second],
+      run('rollback.sh', '--keep-cluster'),
+    );
+  }
+  return pair.surprises;
+}

@@ -1,0 +1,130 @@
+import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
+import { block, type Setup, startKeepalived, waitForHolders } from '../harness/keepalived-nodes.ts';
+import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { describeProbed } from '../harness/probe.ts';
+import { EventLog, type Report } from './event-row.ts';
+import { observed, say } from './watch.ts';
+
+const priorities = { lb1: 150, lb2: 100 };
+
+/** Each with the machine from which it is probed. */
+const addresses = [
+  { what: 'on a VLAN over a bond', address: '10.10.0.50', from: 'tagged' },
+  { what: 'in a VRF', address: '10.20.0.50', from: 'blue' },
+  { what: 'use_ipvlan', address: '192.0.2.50', from: 'client' },
+  { what: 'its client behind a router', address: '10.30.0.50', from: 'far' },
+];
+
+const setupOf = (node: string): Setup => {
+  const [own, other] = node === 'lb1' ? [1, 2] : [2, 1];
+  return {
+    instances: [
+      { name: 'VLAN', routerId: 51, interface: 'bond0.10', addresses: ['10.10.0.50/24'], priorities },
+      { name: 'VRF', routerId: 52, interface: 'eth2', addresses: ['10.20.0.50/24'], priorities },
+      {
+        name: 'IPVLAN',
+        routerId: 53,
+        addresses: ['192.0.2.50/24'],
+        priorities,
+        lines: [`use_ipvlan ipvl0 192.0.2.3${own}/32`],
+      },
+      {
+        // Its adverts, and so Corosync, go through the router.
+        name: 'ROUTED',
+        routerId: 54,
+        interface: 'eth4',
+        addresses: [],
+        priorities,
+        lines: [
+          `unicast_src_ip 10.4${own}.0.1`,
+          ...block('unicast_peer', `10.4${other}.0.1`),
+          ...block('virtual_ipaddress', '10.30.0.50/24 dev eth3'),
+          ...block('virtual_routes', '10.31.0.0/24 via 10.30.0.254 dev eth3'),
+        ],
+      },
+    ],
+  };
+};
+
+const network = `
+for name in trunk vlan10 blue front far heart1 heart2; do ip link add $name up type bridge; done
+for name in tagged blue router far; do ip netns add $name; done
+ip link add link trunk name trunk.10 type vlan id 10; ip link set trunk.10 master vlan10 up
+plug vlan10 tagged eth0 10.10.0.100/24
+plug blue blue eth0 10.20.0.100/24
+plug front router eth0 10.30.0.254/24; plug far router eth1 10.31.0.254/24; plug far far eth0 10.31.0.100/24
+ip -n far route add default via 10.31.0.254
+ip netns exec router sysctl -qw net.ipv4.ip_forward=1
+for number in 1 2; do
+  node=lb$number
+  ip -n $node link add bond0 type bond mode active-backup miimon 100
+  for link in one two; do plug trunk $node $link; ip -n $node link set $link down; ip -n $node link set $link master bond0; done
+  ip -n $node link set bond0 up
+  ip -n $node link add link bond0 name bond0.10 up type vlan id 10
+  ip -n $node address add 10.10.0.$number/24 dev bond0.10
+  ip -n $node link add blue up type vrf table 20
+  plug blue $node eth2 10.20.0.$number/24; ip -n $node link set eth2 master blue
+  plug front $node eth3 10.30.0.$number/24
+  plug heart$number $node eth4 10.4$number.0.1/24; plug heart$number router to$number 10.4$number.0.254/24
+  ip -n $node route add 10.4$((3 - number)).0.0/24 via 10.4$number.0.254
+  tc -n router qdisc add dev to$number root netem delay 20ms loss 1%
+done`;
+
+/**
+ * Networks as people have them, in a kernel that knows them. The nodes are on two segments with a router between them, which
+ * delays each packet by 20 ms and loses one in a hundred.
+ *
+ * @returns what was otherwise than it should be
+ */
+export async function proveNetworks(cluster: LiveCluster, report?: Report): Promise<readonly string[]> {
+  const surprises: string[] = [];
+  /** @param mayLose whether probes may be lost; never may the addresses be elsewhere afterwards */
+  const play = async (event: string, holder: string, run: () => Promise<unknown>, mayLose = false) => {
+    const probes = await Promise.all(addresses.map(({ address, from }) => cluster.probeFrom(from, address)));
+    await run();
+    await waitForHolders(cluster, new Map(addresses.map(({ address }) => [address, holder])));
+    await pause(3000);
+    const seen = (await Promise.all(probes.map((probe) => probe.stop()))).flat();
+    for (const [index, probed] of seen.entries()) {
+      const what = addresses[index]?.what ?? '';
+      say(`${event}, ${what}: ${describeProbed(probed)}`);
+      if (probed.lost > (mayLose ? probed.sent / 2 : 0))
+        surprises.push(`${event}, ${what}: ${probed.lost} lost`);
+      await new EventLog(cluster, what, report).add(event, observed([probed]));
+    }
+  };
+  const run =
+    (script: string, words = '') =>
+    async () =>
+      say(await mustRun(cluster, 'lb1', script, words));
+  const onLb1 = (script: string) => () => cluster.run('lb1', script);
+  const cables = (state: string, ...links: readonly string[]) =>
+    cluster.network(links.map((link) => `ip link set ${link} ${state}`).join('\n'));
+  await cluster.network(network);
+  await startKeepalived(cluster, setupOf);
+  await deliverBundle(cluster, 'lb1', bundleOf(setupOf, cluster.nodes));
+  await play('migrate.sh', 'lb1', run('migrate.sh', '--accept-new-mac'));
+  await play('the active link of the bond is lost', 'lb1', () => cables('down', 'lb1-one'), true);
+  await play('standby', 'lb2', onLb1('crm_standby --node lb1 --update on'));
+  await play('it returns', 'lb1', onLb1('crm_standby --node lb1 --delete'));
+  const ring = onLb1('corosync-quorumtool -s | grep "Ring ID"');
+  const before = await ring();
+  await pause(600_000);
+  const isCalm = (await ring()) === before;
+  if (!isCalm) surprises.push('Corosync has formed a new ring, though nothing has failed');
+  const all = ['port-lb1', 'lb1-two', 'lb1-eth2', 'lb1-eth3', 'lb1-eth4'];
+  const cutOff = async () => {
+    await cables('down', ...all);
+    await pause(8000);
+  };
+  await play(
+    `ten minutes ${isCalm ? 'without' : 'with'} a false alarm, then all cables are pulled`,
+    'lb2',
+    cutOff,
+    true,
+  );
+  await cables('up', ...all);
+  await pause(20_000);
+  await play('rollback.sh', 'lb1', run('rollback.sh'));
+  return surprises;
+}
