@@ -89,9 +89,10 @@ name_additions() {
   fi
 }
 
-# Moves by hand would hold the groups when the cluster is used again.
+# Moves by hand would hold the groups when the cluster is used again. Those of other resources are not ours to end.
 end_moves() {
-  run on "$control_node" cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"cli-")]'
+  run on "$control_node" cibadmin --delete-all --force --xpath \
+    "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier \",concat(\" \",@rsc,\" \"))]"
 }
 
 # A cluster that stops in maintenance mode leaves the addresses up. The note tells that it is this script's, and to be

@@ -13,6 +13,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** What people have made of the plan's group: each of these makes Pacemaker refuse that it goes alone. */
 const references = `<rsc_order id="own-order"><resource_set id="own-set">
 <resource_ref id="VI_WEB"/><resource_ref id="db"/></resource_set></rsc_order>
+<rsc_location id="cli-prefer-VI_WEB" rsc="VI_WEB" node="lb2" score="INFINITY"/>
+<rsc_location id="cli-ban-db-on-lb2" rsc="db" node="lb2" score="-INFINITY"/>
 </constraints>
 <tags><tag id="own-tag"><obj_ref id="VI_WEB"/></tag>
 <tag id="both"><obj_ref id="VI_WEB"/><obj_ref id="db"/></tag></tags>
@@ -20,7 +22,7 @@ const references = `<rsc_order id="own-order"><resource_set id="own-set">
 <acl_permission id="other" kind="write" reference="db"/></acl_role></acls>`;
 
 it.skipIf(!requireTool('cibadmin'))(
-  'a plan goes from the cluster, although somebody has a tag, a permission and an order with it',
+  'a plan goes from the cluster, although somebody has a tag, a permission and an order with it, and only its own moves end',
   () => {
     const plan = planOf('start/haproxy-pair');
     const file = join(folder, 'cib.xml');
@@ -30,14 +32,19 @@ it.skipIf(!requireTool('cibadmin'))(
     writeFileSync(file, added);
     const env = { ...process.env, CIB_file: file };
     const program = `set -euo pipefail
-      for part in run nodes plan remove-plan; do . "templates/scripts/$part.sh"; done
+      for part in run nodes plan remove-plan leave-cluster; do . "templates/scripts/$part.sh"; done
       node_forget_resources() { :; }
       ids=$(grep -oE '<(primitive|group|clone) id="[^"]*' "$CIB_file" | cut -d '"' -f 2 | grep -vx db | xargs)
+      run() { "\${@:3}"; }
+      planned_ids=($ids)
+      end_moves
+      grep -o 'cli-[^"]*' "$CIB_file"
       node_remove_plan "$ids"
       crm_verify --xml-file "$CIB_file"`;
-    execFileSync('bash', ['-c', program], { env, encoding: 'utf8', stdio: 'pipe' });
+    const moves = execFileSync('bash', ['-c', program], { env, encoding: 'utf8', stdio: 'pipe' });
+    expect(moves).toBe('cli-ban-db-on-lb2\n');
     const left = readFileSync(file, 'utf8');
     const ids = [...left.matchAll(/<(?:primitive|group|clone|rsc_\w+|tag|obj_ref|acl_\w+) id="([^"]*)"/g)];
-    expect(ids.map(([, id]) => id)).toEqual(['db', 'both', 'db', 'ops', 'other']);
+    expect(ids.map(([, id]) => id)).toEqual(['db', 'cli-ban-db-on-lb2', 'both', 'db', 'ops', 'other']);
   },
 );

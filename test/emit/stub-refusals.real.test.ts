@@ -207,7 +207,7 @@ describe('rollback.sh', () => {
     }
   });
 
-  it('ends moves by hand before it stops the cluster, and names what else stays there', () => {
+  it('ends moves by hand before maintenance mode and before it stops the cluster, and names what else stays there', () => {
     const world = pair();
     world.lay('pacemaker.service', 'ActiveState=active\nUnitFileState=enabled\n');
     world.lay('status', members('lb1', 'lb2'));
@@ -217,6 +217,7 @@ describe('rollback.sh', () => {
       ['before.xml', ''],
     ] as const)
       world.lay(`work/${name}`, text);
+    world.lay('primitives', '<primitive id="VI_1_ip1"/>\n');
     const found = ['VI_1_ip1', 'cli-ban-VI_1-on-lb2', 'mine'].map((id) => `<rsc_location id="${id}"/>`);
     world.lay(
       'hook',
@@ -225,9 +226,10 @@ describe('rollback.sh', () => {
     const { output } = world.run('rollback.sh', ['--yes']);
     expect(output).toMatch(/not from the plan, and stays in the stopped cluster with it: mine$/m);
     const calls = world.calls().map(({ words }) => words.join(' '));
-    const ended = calls.findIndex((call) => /^--delete-all .*"cli-"/.test(call));
-    expect(ended).toBeGreaterThan(-1);
-    expect(ended).toBeLessThan(calls.indexOf('cluster stop --all'));
+    const order = calls.flatMap(
+      (call) => /"cli-"|maintenance-mode --update true|cluster stop --all/.exec(call) ?? [],
+    );
+    expect(order).toEqual(['"cli-"', 'maintenance-mode --update true', '"cli-"', 'cluster stop --all']);
   });
 
   it('continues when nobody reads any more what it says', () => {
