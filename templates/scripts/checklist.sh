@@ -156,7 +156,7 @@ check_boot() {
     if runs_keepalived "$node"; then
       bad "Keepalived runs on $node"
     elif [[ ${says["$node UnitFileState"]} == enabled ]]; then
-      bad "Keepalived would start at the next boot of $node"
+      bad "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${says["$node starter"]:-} ]]; then
       bad "Keepalived would start on $node with ${says["$node starter"]}"
     else

@@ -161,10 +161,19 @@ step_preflight() {
   run_all "$more_needs"
   stop_at_problems "Nothing has been changed."
   if [[ $cluster_state == foreign ]]; then problem "$cluster_text"; else say "$cluster_text"; fi
+  for node in "${nodes[@]}"; do
+    text=${says["$node starter"]:-}
+    if [[ -n $text ]]; then
+      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Take it out there: systemctl edit --full $text"
+    fi
+  done
   if [[ $changing == yes ]]; then
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker has the addresses, and Keepalived runs on $node: systemctl disable --now $KEEPALIVED_UNIT"
+      # On a node that joins the step cluster disables it.
+      elif [[ ${says["$node UnitFileState"]:-} == enabled && " $missing_nodes" != *" $node "* ]]; then
+        problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
     stop_at_problems "Nothing has been changed."
@@ -179,10 +188,6 @@ step_preflight() {
     fi
   done
   for node in "${nodes[@]}"; do
-    text=${says["$node starter"]:-}
-    if [[ -n $text ]]; then
-      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Take it out there: systemctl edit --full $text"
-    fi
     if [[ " ${owner_of[*]} " == *" $node "* && ! -e $WORK_DIR/cutover-begun ]] && ! runs_keepalived "$node"; then
       problem "$node holds addresses, and $KEEPALIVED_UNIT does not run there: what has put them up?"
     fi

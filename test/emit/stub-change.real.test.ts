@@ -64,6 +64,27 @@ describe('a change of the plan', () => {
     expect(world.read('work/scripts-before/migrate.sh')).toBe(text);
   });
 
+  it('is refused where Keepalived would start again on a member, and not on a node that joins', () => {
+    const world = migrated();
+    world.lay('masked/lb2-keepalived', '');
+    world.lay('boot/lb2-keepalived', 'yes\n');
+    const preflight = (more: string) =>
+      world.call(
+        'migrate.sh',
+        `this_node=lb1 reachable_nodes=(lb1 lb2) changing=yes
+check_nodes() { ${more}; }
+step_preflight`,
+      );
+    const { status, output } = preflight('says["lb1 starter"]=haproxy.service');
+    expect(output.match(/(?<=^!! ).*/gm)).toEqual([
+      expect.stringMatching(/^lb1: systemd starts keepalived\.service with haproxy\.service too/),
+      'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
+      '2 problem(s). Nothing has been changed.',
+    ]);
+    expect(status).toBe(1);
+    expect(preflight("missing_nodes='lb2 '")).toMatchObject({ status: 0 });
+  });
+
   it.each(["'cibadmin --patch '*", "'crm_simulate --simulate --live-check'"])(
     'that is interrupted before %s continues, and leaves the way back to the plan before it',
     (call) => {

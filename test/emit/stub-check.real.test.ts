@@ -77,8 +77,8 @@ describe('check.sh with stubs for its tools', () => {
         'lb2 is on standby: nothing can move there (pcs node unstandby lb2)',
         'the cluster has no quorum',
         'actions have failed: see pcs status',
-        'Keepalived would start at the next boot of lb1',
-        'Keepalived would start at the next boot of lb2',
+        'Keepalived would start at the next boot of lb1: systemctl disable keepalived.service',
+        'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
       ],
     },
   ])('finds each fault, and nothing else: $faults', ({ faults, ...changes }) => {
