@@ -118,7 +118,7 @@ check_watched() {
 }
 
 check_cluster() {
-  local moves node state id
+  local moves node state
   judge "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" all_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
@@ -139,14 +139,35 @@ check_cluster() {
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
     bad "constraints of the cutover are left: run migrate.sh --step cutover again"
   fi
-  # A rule ends those with a lifetime.
-  for id in $(cibadmin --query --xpath "//rsc_location[starts-with(@id,'cli-')][not(rule)]" 2>/dev/null |
-    sed -nE '/<rsc_location /{s/.* id="([^"]*)".*/\1 &/; s/^([^ ]*) .* rsc="([^"]*)".*/\1=\2/p}'); do
-    bad "a move by hand still holds ${id#*=}, or keeps it off a node (${id%=*}): crm_resource --clear --resource ${id#*=}"
-  done
+  check_constraints
   moves=$(planned_moves --live-check)
   judge "nothing is about to move" "about to happen:"$'\n'"$moves" test -z "$moves"
   judge "crm_verify accepts the configuration" "crm_verify -LV complains" is_valid --live-check
+}
+
+# What people have laid on the plan's resources, and no failed check outweighs. Only a move without an end is a fault.
+check_constraints() {
+  local id resource node score end text planned
+  while IFS='|' read -r id resource node score end; do
+    if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
+    text="holds $resource, or keeps it off a node ($id)"
+    planned=${score_of["$resource $node"]:-}
+    if [[ $id == cli-* && -n $node ]]; then
+      bad "a move by hand still $text: crm_resource --clear --resource $resource"
+    elif [[ $id == cli-* ]]; then
+      if [[ -n $end ]] && (($(date -d "$end" +%s || echo 0) < $(date +%s))); then continue; fi
+      say "note    ${end:+until $end }a move by hand $text: crm_resource --clear --resource $resource"
+    elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
+      if [[ -n ${avoided["$resource $node"]:-} ]]; then continue; fi
+      # pcs has put it in the place of the plan's score.
+      say "note    a constraint that is not from the plan $text:" \
+        "pcs constraint delete $id${planned:+; pcs constraint location $resource prefers $node=$planned}"
+    fi
+  done < <(cibadmin --query --scope constraints 2>/dev/null | awk -v OFS='|' '
+    function value(name) { return split($0, part, " " name "=\"") > 1 ? substr(part[2], 1, index(part[2], "\"") - 1) : "" }
+    /<rsc_location / { found = value("id") OFS value("rsc") OFS value("node") OFS value("score"); end = "" }
+    /<date_expression / { end = value("end") }
+    /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
 # An administrator may start a cluster manually on purpose: there it is no failure.

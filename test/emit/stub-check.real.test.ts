@@ -140,23 +140,40 @@ describe('check.sh with stubs for its tools', () => {
     expect(status).toBe(expected);
   });
 
-  it('names each move by hand that still holds a group, and the command that ends it', () => {
+  it('names what still holds a group of the plan, and the command that ends it', () => {
     const world = migrated('pair');
-    const moves = ['cli-prefer-VI_1', 'cli-ban-VI_1-on-lb2'].map(
-      (id) => `  <rsc_location id="${id}" rsc="VI_1" role="Started"/>`,
-    );
-    const found = ['<xpath-query>', ...moves, '</xpath-query>'].join('\n');
+    const fixed = (id: string, resource: string, score: string, node = 'lb2') =>
+      `  <rsc_location id="${id}" rsc="${resource}" node="${node}" score="${score}"/>`;
+    // As crm_resource 2.1.5 writes it for --lifetime.
+    const until = (id: string, end: string) => `  <rsc_location id="${id}" rsc="VI_1" role="Started">
+    <rule id="${id}-rule" score="-INFINITY" boolean-op="and">
+      <expression id="${id}-expr" attribute="#uname" operation="eq" value="lb1" type="string"/>
+      <date_expression id="${id}-lifetime" operation="lt" end="${end}"/>
+    </rule>
+  </rsc_location>`;
+    const found = [
+      fixed('cli-prefer-VI_1', 'VI_1', 'INFINITY'),
+      fixed('cli-ban-VI_1_ip1-on-lb2', 'VI_1_ip1', '-INFINITY'),
+      until('cli-ban-VI_1-on-lb1', '2999-01-01 00:00:00Z'),
+      fixed('mine', 'VI_1', '-INFINITY'),
+      // None of these: over, somebody else's, outweighed by a check, and what migrate.sh does for other nodes.
+      until('cli-ban-VI_1-on-lb2', '2001-01-01 00:00:00 +01:00'),
+      fixed('cli-ban-db-on-lb2', 'db', '-INFINITY'),
+      fixed('slight', 'VI_1', '50'),
+      fixed('other-node', 'VI_1', '-INFINITY', 'db1'),
+    ].join('\n');
     world.lay(
       'hook',
-      `if [[ "$name $*" == "cibadmin --query "*"'cli-'"* ]]; then echo '${found}'; exit; fi\n`,
+      `if [[ "$name $*" == 'cibadmin --query --scope constraints' ]]; then echo '${found}'; fi\n`,
     );
     const { output } = world.run('check.sh', []);
-    expect(output.match(/(?<=^NOT OK {2}).*/gm)).toEqual(
-      ['cli-prefer-VI_1', 'cli-ban-VI_1-on-lb2'].map(
-        (id) =>
-          `a move by hand still holds VI_1, or keeps it off a node (${id}): crm_resource --clear --resource VI_1`,
-      ),
-    );
+    expect(output.match(/^(?:NOT OK|note) .* holds .*/gm)).toEqual([
+      'NOT OK  a move by hand still holds VI_1, or keeps it off a node (cli-prefer-VI_1): crm_resource --clear --resource VI_1',
+      'NOT OK  a move by hand still holds VI_1_ip1, or keeps it off a node (cli-ban-VI_1_ip1-on-lb2): crm_resource --clear --resource VI_1_ip1',
+      'note    until 2999-01-01 00:00:00Z a move by hand holds VI_1, or keeps it off a node (cli-ban-VI_1-on-lb1): crm_resource --clear --resource VI_1',
+      'note    a constraint that is not from the plan holds VI_1, or keeps it off a node (mine): pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=100',
+    ]);
+    expect(output).toContain('2 check(s) failed');
   });
 
   it('is a plugin whose status tells an address that is away from what cannot be known', () => {
