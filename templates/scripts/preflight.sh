@@ -19,8 +19,10 @@ node_preflight() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld runs there, and no zone of it has the service high-availability:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  elif [[ -n $text && ! $text =~ ${open%%|*} ]] &&
-    [[ ! $(firewall-cmd --permanent --list-all-zones 2>/dev/null) =~ ${open#*|} ]]; then
+  # After a boot the zone trusted is active if it is the default, or has interfaces or sources.
+  elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
+    text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
+    [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld lets the cluster through until the next boot only: then each node would have the addresses." \
       "firewall-cmd --permanent --add-service=high-availability"
   fi

@@ -85,20 +85,35 @@ it('preflight warns where firewalld keeps the cluster out, and not where a zone 
   const world = worldOf(() => ({}));
   const said = (zones: string) => {
     world.lay('firewall', zones);
-    return warnings(world).join('\n');
+    const text = world.call('migrate.sh', 'this_node=lb1 reachable_nodes=(lb2)\ncheck_nodes').output;
+    // It would drop the rules that exist at run time only, perhaps that of VRRP.
+    expect(text).not.toContain('--reload');
+    return text.replaceAll('!! ', '');
   };
   const zone = 'public (active)\n  target: default\n  services: dhcpv6-client ssh\n  ports: \n\n';
   const missing = /^lb2: firewalld .* --add-service=high-availability/m;
   expect(said(`${zone}trusted\n  target: ACCEPT\n  services: \n`)).toMatch(missing);
   expect(said(zone.replace('ssh', 'high-availability ssh'))).not.toMatch(missing);
-  expect(said(`${zone}trusted (default, active)\n  target: ACCEPT\n`)).not.toMatch(missing);
   // What the next boot brings. A zone that nothing uses accepts all, as everywhere.
-  const permanent = `${zone}trusted\n  target: ACCEPT\n`;
-  world.lay(
-    'hook',
-    `if [[ "$name $*" == 'firewall-cmd --permanent '* ]]; then echo '${permanent}'; exit; fi\n`,
-  );
-  expect(said(zone.replace('ssh', 'high-availability ssh'))).toMatch(/^lb2: .* until the next boot only/m);
+  const trusted = (sources: string) => `trusted\n  target: ACCEPT\n  interfaces: \n  sources: ${sources}\n\n`;
+  const atBoot = (permanent: string, byDefault = 'public') =>
+    world.lay(
+      'hook',
+      `case "$name $1" in
+'firewall-cmd --permanent') echo '${permanent}'; exit ;;
+'firewall-cmd --get-default-zone') echo ${byDefault}; exit ;;
+esac\n`,
+    );
+  const active = zone + trusted('192.0.2.0/24').replace('\n', ' (active)\n');
+  atBoot(zone + trusted(''), 'trusted');
+  expect(said(`${zone}trusted (default, active)\n  target: ACCEPT\n`)).not.toContain('firewalld');
+  atBoot(zone + trusted('192.0.2.0/24'));
+  expect(said(active)).not.toContain('firewalld');
+  atBoot(`${zone}${trusted('')}work\n  interfaces: eth1\n`);
+  for (const running of [zone.replace('ssh', 'high-availability ssh'), active])
+    expect(said(running)).toMatch(
+      /^lb2: .* until the next boot only.* --permanent --add-service=high-availability$/m,
+    );
 });
 
 it('preflight says what explain says of vrf where Corosync gets an address in one, before there is a cluster', () => {
