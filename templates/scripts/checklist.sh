@@ -126,12 +126,7 @@ check_cluster() {
       bad "$node is on $state: nothing can move there (pcs node un$state $node)"
     fi
   done
-  for node in ${says["$this_node address"]:-}; do
-    if [[ " ${nodes[*]} " == *" $node "* ]] && made_here; then
-      say "note    corosync.conf names $node, which /etc/hosts has to know at each start: migrate.sh, started again," \
-        "writes its address instead"
-    fi
-  done
+  tell_names
   judge "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
   judge "no action has failed" "actions have failed: see pcs status" test -z "${pacemaker[failure]:-}"
   judge "the cluster is not in maintenance mode" "the cluster is in maintenance mode: it looks after nothing" \
@@ -143,6 +138,21 @@ check_cluster() {
   moves=$(planned_moves --live-check)
   judge "nothing is about to move" "about to happen:"$'\n'"$moves" test -z "$moves"
   judge "crm_verify accepts the configuration" "crm_verify -LV complains" is_valid --live-check
+}
+
+tell_names() {
+  local name node cure found=
+  for name in ${says["$this_node address"]:-}; do
+    if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
+    found=yes cure='write its address there as ring0_addr, then: pcs cluster sync'
+    if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then cure='migrate.sh, started again, writes its address instead'; fi
+    say "note    corosync.conf names $name, which /etc/hosts has to know at each start: $cure"
+  done
+  for node in ${found:+"${nodes[@]}"}; do
+    if [[ -z ${says["$node cloud-init"]:-} ]]; then continue; fi
+    say "note    cloud-init writes /etc/hosts of $node anew at each boot (manage_etc_hosts): Corosync, and the ssh of these" \
+      "scripts, may then miss the names. Set it to false, or put the nodes into /etc/cloud/templates/hosts.*.tmpl"
+  done
 }
 
 # What people have laid on the plan's resources, and no failed check outweighs. Only a move without an end is a fault.

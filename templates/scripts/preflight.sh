@@ -163,6 +163,8 @@ step_preflight() {
   run_all "$more_needs"
   stop_at_problems "Nothing has been changed."
   if [[ $cluster_state == foreign ]]; then problem "$cluster_text"; else say "$cluster_text"; fi
+  # In its own the step cluster writes addresses.
+  if ! made_here; then tell_names; fi
   for node in "${nodes[@]}"; do
     text=${says["$node starter"]:-}
     if [[ -n $text ]]; then

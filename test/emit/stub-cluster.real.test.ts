@@ -156,6 +156,30 @@ describe('a cluster that does not start at boot', () => {
   });
 });
 
+it('names in corosync.conf are told with their remedy, and so is a cloud-init that would forget them', () => {
+  const world = worldOf('pair');
+  world.layCluster({ name: 'db' });
+  const notes = (commands: string) =>
+    world
+      .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\nlook\n${commands}`)
+      .output.match(/(?<=^note {4}).*/gm);
+  const named = (cure: string) =>
+    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf names ${node}, .*: ${cure}`));
+  const rewritten = (node: string) =>
+    expect.stringMatching(`^cloud-init writes /etc/hosts of ${node} .* ssh `);
+  world.lay('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
+  world.lay('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
+  for (const commands of ['check_cluster', 'option[no-rollback]=yes\nstep_preflight'])
+    expect(notes(commands)).toEqual([...named('pcs cluster sync$'), rewritten('lb2')]);
+  world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
+  world.lay('etc/lb2/cloud-init.disabled', '');
+  expect(notes('made_here() { :; }\ntell_names')).toEqual([
+    ...named('migrate.sh, started again'),
+    rewritten('lb1'),
+  ]);
+  expect(notes('says["lb1 address"]="192.0.2.1 fd00::2"\ntell_names')).toBeNull();
+});
+
 describe('the token and the links', () => {
   const withToken = (token: number) => {
     const world = worldOf('pair');

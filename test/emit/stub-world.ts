@@ -70,6 +70,8 @@ function inWorld(script: string): string {
     script
       .replaceAll(/\(\(EUID (.)= 0\)\)/g, '((${STUB_USER:-0} $1= 0))')
       .replaceAll('/etc/corosync/', '$STUB_WORLD/corosync/$STUB_NODE/')
+      .replace('/etc/hosts /etc/cloud/', '$STUB_WORLD/etc/$STUB_NODE/hosts /etc/cloud/')
+      .replaceAll('/etc/cloud/cloud', '$STUB_WORLD/etc/$STUB_NODE/cloud')
       .replaceAll('/var/lib/pacemaker/cib/', '$STUB_WORLD/stored/')
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')
