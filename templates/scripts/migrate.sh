@@ -58,6 +58,7 @@ note_plan() {
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
+    note undo-untold
     mv "$WORK_DIR/scripts" "$WORK_DIR/scripts-before"
   fi
   rm -rf "$WORK_DIR/scripts"
@@ -187,8 +188,11 @@ step_check() {
     run_all "check_watched $more_checks"
     if ((problems > 0)); then warn "What is not OK above is not part of the change, which is in place."; fi
     # They are the same where an interrupted change has been undone.
-    if [[ -e $WORK_DIR/scripts-before/migrate.sh ]] && ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
+    if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
+      ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "To undo the change: KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
+  # After a later run, which changes nothing, that script would undo an earlier change.
+  if [[ -e $WORK_DIR/undo-untold ]]; then forget undo-untold && share_notes; fi
 }

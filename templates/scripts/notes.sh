@@ -1,6 +1,6 @@
 # What the scripts know of the cluster and of each other, in WORK_DIR of every node.
 notes=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
-  before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan)
+  before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold)
 
 note() { # NAME [TEXT], which is written whole or not at all
   if [[ $dry_run == yes ]]; then return 0; fi

@@ -53,6 +53,11 @@ describe('a change of the plan', () => {
     expect(before).not.toBe(text);
     expect(change(world).output).toMatch(undo);
     expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
+    // Not after a run that has changed nothing, on whichever node.
+    expect(world.run('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(
+      /^FENCING IS OFF.*\nDone\.$/m,
+    );
+    expect(world.read('copies/lb2/undo-untold')).toBeUndefined();
     world.endFault();
     world.laySecondPlan(pair(150));
     const { status, output } = change(world, '../work/scripts-before/migrate.sh');
@@ -95,6 +100,7 @@ step_preflight`,
       world.endFault();
       const { status, output } = change(world);
       expect(status, output).toBe(0);
+      expect(output).toContain('To undo the change: ');
       expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
     },
   );
