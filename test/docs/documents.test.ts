@@ -134,6 +134,29 @@ it('an example that adds an address to a group puts it before what reports that 
   expect(commands.map(([, group, place]) => place === `--after ip-${group}`)).toEqual([true]);
 });
 
+it.each([
+  ['migration', 'a way to move that leaves nothing', /`pcs node standby lb1`.* leaves no constraint/],
+  [
+    'migration',
+    'a move that ends, and holds until then',
+    /--move .*--lifetime=PT1H`.* fails its checks: for that hour/,
+  ],
+  ['migration', 'what automatic upgrades do', /unattended-upgrades.* restart Corosync on all nodes/],
+  ['migration', 'the file for a new machine', /current plan was translated.* backup .* before the migration/],
+  ['migration', 'when the unit is not masked', /Nor is the unit masked while \S+scripts-before/],
+  [
+    'scripts',
+    'how links change in a running cluster',
+    /links stay as they are: `pcs cluster link add` and `pcs cluster link remove`/,
+  ],
+  ['scripts', 'the constraints that a change removes', /groups are merged, is removed with a warning/],
+  ['database', 'the move of pcs 0.10', /`--master`, and `pcs resource clear /],
+  ['ci', 'what the upload needs in a private repository', /^permissions:\n(?: .*\n)* {2}actions: read$/m],
+  ['ci', 'the filter and the variable that a pull request needs', /`pr:NUMBER`[\s\S]*must not be protected/],
+])('docs/%s.md names %s', (name, _, words) => {
+  expect(read(`docs/${name}.md`)).toMatch(words);
+});
+
 /** As GitHub makes them of headings. */
 function anchorsOf(document: string): string[] {
   return [...document.matchAll(/^#+ (.+)$/gm)].map((match) =>

@@ -251,6 +251,12 @@ describe('quorum', () => {
   test('fencing is never silently off', () => {
     expect(textOf(pair)).toContain('**Fencing is off**');
   });
+
+  test('only with fencing do nodes that start at once wait 20 s', () => {
+    const wait = 'first 20 s after all nodes have started';
+    expect(textOf(pair)).not.toContain(wait);
+    expect(textOf({ ...pair, cluster: { ...pair.cluster, fencing: 'devices' } })).toContain(wait);
+  });
 });
 
 describe('plan.json', () => {
