@@ -105,13 +105,19 @@ step_preflight`,
     },
   );
 
-  it('of a cluster that 0.2.0 has migrated continues after a stop in the step cluster', () => {
+  /** With the notes of an early release, and after a run that has stopped in the step cluster. */
+  function stopped(release: '0.1.0' | '0.2.0'): ReactingWorld {
     const world = migrated();
-    // Its notes were in a directory of the plan, without a number.
-    const old = '0123456789ab';
-    renameSync(join(world.folder, 'work'), join(world.folder, old));
-    renameSync(join(world.folder, old, 'before.xml'), join(world.folder, old, 'base.xml'));
-    for (const name of ['serial', 'plan', 'places']) rmSync(join(world.folder, old, name));
+    // They were in a directory of the plan, without a number.
+    const old = join(world.folder, '0123456789ab');
+    renameSync(join(world.folder, 'work'), old);
+    for (const name of ['serial', 'plan', 'places']) rmSync(join(old, name));
+    if (release === '0.2.0') renameSync(join(old, 'before.xml'), join(old, 'base.xml'));
+    else {
+      rmSync(join(old, 'scripts'), { recursive: true });
+      world.lay('0123456789ab/pushed', '');
+      world.lay('0123456789ab/before.xml', world.read('cib') ?? '');
+    }
     // This node has its notes where the scripts look for them.
     world.edit('migrate.sh', /set -- "\$STUB_WORLD\/copies\/\$STUB_NODE"/, '[[ $STUB_NODE == lb1 ]] || $&');
     // Here the nodes share them.
@@ -121,8 +127,21 @@ step_preflight`,
       '$&\n  if [[ $this_node != lb1 ]]; then return 0; fi',
     );
     killBefore(world, "'systemctl is-active --quiet pacemaker.service'");
-    expect(change(world).output).toMatch(/^== cluster$/m);
+    expect(world.run('migrate.sh', ['--yes', '--step', 'cluster']).output).toMatch(/^== cluster$/m);
     world.endFault();
+    return world;
+  }
+
+  it('of a cluster that 0.1.0 has migrated is still one after a stop in the step cluster, and has a way back', () => {
+    const world = stopped('0.1.0');
+    const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
+    expect(output).toMatch(/Pacemaker has the addresses by an earlier plan/);
+    expect(status, output).toBe(0);
+    expect(world.read('work/scripts/rollback.sh')).toBe(world.read('scripts/rollback.sh'));
+  });
+
+  it('of a cluster that 0.2.0 has migrated continues after a stop in the step cluster', () => {
+    const world = stopped('0.2.0');
     const { status, output } = change(world);
     expect(output).toMatch(/Pacemaker has the addresses by an earlier plan/);
     expect(status, output).toBe(0);
@@ -186,5 +205,13 @@ echo "\${owner_of[*]}"`,
     world.lay('hook', 'if [[ $name == sleep ]]; then cp "$STUB_WORLD/forgotten" "$STUB_WORLD/status"; fi\n');
     expect(world.call('migrate.sh', 'node_forget_resources VI_1')).toMatchObject({ status: 0 });
     expect(world.calls('sleep')).toHaveLength(1);
+    // It would wait for the old check, which cannot stop in maintenance mode.
+    expect(world.calls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
+  });
+
+  it('is announced by a simulation in which a node that joins is up', () => {
+    const world = moving();
+    world.call('migrate.sh', `this_node=lb1 missing_nodes='lb2 ' scratch=$STUB_WORLD\ntell_addresses`);
+    expect(world.calls('crm_simulate')[0]?.words.join(' ')).toMatch(/first\.xml --node-up lb2 /);
   });
 });

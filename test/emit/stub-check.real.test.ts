@@ -182,6 +182,8 @@ describe('check.sh with stubs for its tools', () => {
     const brief = (...more: readonly string[]) => world.run('check.sh', ['--brief', ...more]);
     expect(brief()).toMatchObject({ status: 3, output: expect.stringMatching(/^UNKNOWN - /m) });
     expect(brief('--breif')).toMatchObject({ status: 3, output: expect.stringMatching(/^UNKNOWN - /m) });
+    expect(world.run('check.sh', ['--breif', '--brief']).status).toBe(3);
+    expect(world.run('check.sh', ['--breif']).status).toBe(2);
     world.lay('addresses', 'lb1 192.0.2.51 eth0 32\n');
     expect(brief()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is on no node\n' });
   });

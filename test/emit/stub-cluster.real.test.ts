@@ -287,12 +287,14 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.read('work/added-nodes')).toBe('');
   });
 
-  it('lets Keepalived start on none that joins while Pacemaker has the addresses', () => {
+  it('gives one that joins an address, and lets no Keepalived start there beside Pacemaker', () => {
     const world = partial([first, second]);
     world.call(
       'migrate.sh',
       `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes inside_nodes='${first} ' missing_nodes='${third} '\nadd_missing_nodes`,
     );
+    // The plan of this call names no address for it.
+    expect(world.clusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);
     const calls = world.calls().map(({ node, words }) => `${node} ${words.slice(0, 3).join(' ')}`);
     const disabled = calls.indexOf(`${third} disable keepalived.service`);
     expect(disabled).toBeGreaterThan(-1);
@@ -316,6 +318,9 @@ describe('a cluster that only some of the nodes belong to', () => {
     for (const world of [lost, other]) {
       const { status, output } = stepCluster(world);
       expect(output).toMatch(/no cluster is ever destroyed here/);
+      expect(output).toMatch(
+        /new machine .* pcs cluster node remove NODE --skip-offline --force\. Then start/,
+      );
       expect(status).toBe(1);
       expect(world.clusterCommands()).toEqual([]);
     }

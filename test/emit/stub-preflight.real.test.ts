@@ -68,7 +68,9 @@ it('preflight stops where a database that an address follows is promoted on anot
   const located =
     'resource redis-clone is running on: db2 Promoted\nresource redis-clone is running on: db1 ';
   world.lay('hook', `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}'; fi\n`);
-  expect(warnings(world).join()).toMatch(/VI_REDIS is on db1, and redis-clone is promoted on db2/);
+  expect(warnings(world).join()).toMatch(
+    /VI_REDIS is on db1, and redis-clone is promoted on db2.* --master, and then pcs resource clear redis-clone/,
+  );
   world.lay('addresses', world.addressesOn('db2'));
   expect(warnings(world).join()).not.toMatch(/redis-clone/);
   // Galera is promoted on all nodes.
