@@ -145,19 +145,21 @@ tell_names() {
   for name in ${says["$this_node address"]:-}; do
     if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
     found=yes cure='write its address there as ring0_addr, then: pcs cluster sync'
-    if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then cure='migrate.sh, started again, writes its address instead'; fi
+    if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then
+      cure='migrate.sh, started again, writes its address instead'
+    fi
     say "note    corosync.conf names $name, which /etc/hosts has to know at each start: $cure"
   done
   for node in ${found:+"${nodes[@]}"}; do
     if [[ -z ${says["$node cloud-init"]:-} ]]; then continue; fi
-    say "note    cloud-init writes /etc/hosts of $node anew at each boot (manage_etc_hosts): Corosync, and the ssh of these" \
-      "scripts, may then miss the names. Set it to false, or put the nodes into /etc/cloud/templates/hosts.*.tmpl"
+    say "note    cloud-init writes /etc/hosts of $node anew at each boot (manage_etc_hosts): Corosync, and the ssh of" \
+      "these scripts, may then miss the names. Set it to false, or add the nodes to /etc/cloud/templates/hosts.*"
   done
 }
 
 # What people have laid on the plan's resources, and no failed check outweighs. Only a move without an end is a fault.
 check_constraints() {
-  local id resource node score end text planned
+  local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
     if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
     text="holds $resource, or keeps it off a node ($id)"
@@ -165,7 +167,7 @@ check_constraints() {
     if [[ $id == cli-* && -n $node ]]; then
       bad "a move by hand still $text: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
-      if [[ -n $end ]] && (($(date -d "$end" +%s || echo 0) < $(date +%s))); then continue; fi
+      if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
       say "note    ${end:+until $end }a move by hand $text: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${avoided["$resource $node"]:-} ]]; then continue; fi
@@ -174,7 +176,7 @@ check_constraints() {
         "pcs constraint delete $id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi
   done < <(cibadmin --query --scope constraints 2>/dev/null | awk -v OFS='|' '
-    function value(name) { return split($0, part, " " name "=\"") > 1 ? substr(part[2], 1, index(part[2], "\"") - 1) : "" }
+    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
     /<rsc_location / { found = value("id") OFS value("rsc") OFS value("node") OFS value("score"); end = "" }
     /<date_expression / { end = value("end") }
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')

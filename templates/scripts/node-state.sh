@@ -46,8 +46,9 @@ node_look() { # KEEPALIVED-UNIT KEY...
     { for (at = 2; at <= NF; at++) if ($at ~ /\./ && $at !~ /\.target$/) print "starter", $at }'
   if [[ -e $cib ]]; then node_list_resources <"$cib" | sed 's/^/resource /'; fi
   # Where it is in the user data, as with Proxmox, only the head of the file that it has written tells.
-  if [[ ! -e /etc/cloud/cloud-init.disabled ]] && grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
-    /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
+  if [[ ! -e /etc/cloud/cloud-init.disabled ]] &&
+    grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
+      /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
   if [[ ! -r /etc/corosync/corosync.conf ]]; then return 0; fi
   if [[ -r /etc/corosync/authkey ]]; then key=$(sha256sum </etc/corosync/authkey); fi
   awk -v key="${key%% *}" '

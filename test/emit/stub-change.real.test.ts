@@ -54,9 +54,7 @@ describe('a change of the plan', () => {
     expect(change(world).output).toMatch(undo);
     expect(world.read('work/scripts-before/migrate.sh')).toBe(before);
     // Not after a run that has changed nothing, on whichever node.
-    expect(world.run('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(
-      /^FENCING IS OFF.*\nDone\.$/m,
-    );
+    expect(world.run('migrate.sh', ['--yes', '--step', 'check']).output).toMatch(/^ok .*\nDone\.$/m);
     expect(world.read('copies/lb2/undo-untold')).toBeUndefined();
     world.endFault();
     world.laySecondPlan(pair(150));

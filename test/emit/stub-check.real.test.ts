@@ -171,7 +171,7 @@ describe('check.sh with stubs for its tools', () => {
       'NOT OK  a move by hand still holds VI_1, or keeps it off a node (cli-prefer-VI_1): crm_resource --clear --resource VI_1',
       'NOT OK  a move by hand still holds VI_1_ip1, or keeps it off a node (cli-ban-VI_1_ip1-on-lb2): crm_resource --clear --resource VI_1_ip1',
       'note    until 2999-01-01 00:00:00Z a move by hand holds VI_1, or keeps it off a node (cli-ban-VI_1-on-lb1): crm_resource --clear --resource VI_1',
-      'note    a constraint that is not from the plan holds VI_1, or keeps it off a node (mine): pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=100',
+      'note    a constraint that is not from the plan holds VI_1, or keeps it off a node (mine): pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=1100',
     ]);
     expect(output).toContain('2 check(s) failed');
   });

@@ -218,6 +218,7 @@ describe('rollback.sh', () => {
     ] as const)
       world.lay(`work/${name}`, text);
     world.lay('primitives', '<primitive id="VI_1_ip1"/>\n');
+    world.layUnit('inactive', 'disabled');
     const found = ['VI_1_ip1', 'cli-ban-VI_1-on-lb2', 'mine'].map((id) => `<rsc_location id="${id}"/>`);
     world.lay(
       'hook',
