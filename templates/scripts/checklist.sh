@@ -118,7 +118,7 @@ check_watched() {
 }
 
 check_cluster() {
-  local moves node state id
+  local moves node state
   judge "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" all_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
@@ -126,12 +126,7 @@ check_cluster() {
       bad "$node is on $state: nothing can move there (pcs node un$state $node)"
     fi
   done
-  for node in ${says["$this_node address"]:-}; do
-    if [[ " ${nodes[*]} " == *" $node "* ]] && made_here; then
-      say "note    corosync.conf names $node, which /etc/hosts has to know at each start: migrate.sh, started again," \
-        "writes its address instead"
-    fi
-  done
+  tell_names
   judge "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
   judge "no action has failed" "actions have failed: see pcs status" test -z "${pacemaker[failure]:-}"
   judge "the cluster is not in maintenance mode" "the cluster is in maintenance mode: it looks after nothing" \
@@ -139,14 +134,52 @@ check_cluster() {
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
     bad "constraints of the cutover are left: run migrate.sh --step cutover again"
   fi
-  # A rule ends those with a lifetime.
-  for id in $(cibadmin --query --xpath "//rsc_location[starts-with(@id,'cli-')][not(rule)]" 2>/dev/null |
-    sed -nE '/<rsc_location /{s/.* id="([^"]*)".*/\1 &/; s/^([^ ]*) .* rsc="([^"]*)".*/\1=\2/p}'); do
-    bad "a move by hand still holds ${id#*=}, or keeps it off a node (${id%=*}): crm_resource --clear --resource ${id#*=}"
-  done
+  check_constraints
   moves=$(planned_moves --live-check)
   judge "nothing is about to move" "about to happen:"$'\n'"$moves" test -z "$moves"
   judge "crm_verify accepts the configuration" "crm_verify -LV complains" is_valid --live-check
+}
+
+tell_names() {
+  local name node cure found=
+  for name in ${says["$this_node address"]:-}; do
+    if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
+    found=yes cure='write its address there as ring0_addr, then: pcs cluster sync'
+    if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then
+      cure='migrate.sh, started again, writes its address instead'
+    fi
+    say "note    corosync.conf names $name, which /etc/hosts has to know at each start: $cure"
+  done
+  for node in ${found:+"${nodes[@]}"}; do
+    if [[ -z ${says["$node cloud-init"]:-} ]]; then continue; fi
+    say "note    cloud-init writes /etc/hosts of $node anew at each boot (manage_etc_hosts): Corosync, and the ssh of" \
+      "these scripts, may then miss the names. Set it to false, or add the nodes to /etc/cloud/templates/hosts.*"
+  done
+}
+
+# What people have laid on the plan's resources, and no failed check outweighs. Only a move without an end is a fault.
+check_constraints() {
+  local id resource node score end seconds text planned
+  while IFS='|' read -r id resource node score end; do
+    if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
+    text="holds $resource, or keeps it off a node ($id)"
+    planned=${score_of["$resource $node"]:-}
+    if [[ $id == cli-* && -n $node ]]; then
+      bad "a move by hand still $text: crm_resource --clear --resource $resource"
+    elif [[ $id == cli-* ]]; then
+      if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
+      say "note    ${end:+until $end }a move by hand $text: crm_resource --clear --resource $resource"
+    elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
+      if [[ -n ${avoided["$resource $node"]:-} ]]; then continue; fi
+      # pcs has put it in the place of the plan's score.
+      say "note    a constraint that is not from the plan $text:" \
+        "pcs constraint delete $id${planned:+; pcs constraint location $resource prefers $node=$planned}"
+    fi
+  done < <(cibadmin --query --scope constraints 2>/dev/null | awk -v OFS='|' '
+    function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
+    /<rsc_location / { found = value("id") OFS value("rsc") OFS value("node") OFS value("score"); end = "" }
+    /<date_expression / { end = value("end") }
+    /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
 # An administrator may start a cluster manually on purpose: there it is no failure.
@@ -156,7 +189,7 @@ check_boot() {
     if runs_keepalived "$node"; then
       bad "Keepalived runs on $node"
     elif [[ ${says["$node UnitFileState"]} == enabled ]]; then
-      bad "Keepalived would start at the next boot of $node"
+      bad "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${says["$node starter"]:-} ]]; then
       bad "Keepalived would start on $node with ${says["$node starter"]}"
     else

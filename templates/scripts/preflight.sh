@@ -19,8 +19,10 @@ node_preflight() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld runs there, and no zone of it has the service high-availability:" \
       "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  elif [[ -n $text && ! $text =~ ${open%%|*} ]] &&
-    [[ ! $(firewall-cmd --permanent --list-all-zones 2>/dev/null) =~ ${open#*|} ]]; then
+  # After a boot the zone trusted is active if it is the default, or has interfaces or sources.
+  elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
+    text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
+    [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld lets the cluster through until the next boot only: then each node would have the addresses." \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
@@ -161,10 +163,21 @@ step_preflight() {
   run_all "$more_needs"
   stop_at_problems "Nothing has been changed."
   if [[ $cluster_state == foreign ]]; then problem "$cluster_text"; else say "$cluster_text"; fi
+  # In its own the step cluster writes addresses.
+  if ! made_here; then tell_names; fi
+  for node in "${nodes[@]}"; do
+    text=${says["$node starter"]:-}
+    if [[ -n $text ]]; then
+      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Take it out there: systemctl edit --full $text"
+    fi
+  done
   if [[ $changing == yes ]]; then
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker has the addresses, and Keepalived runs on $node: systemctl disable --now $KEEPALIVED_UNIT"
+      # On a node that joins the step cluster disables it.
+      elif [[ ${says["$node UnitFileState"]:-} == enabled && " $missing_nodes" != *" $node "* ]]; then
+        problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
     stop_at_problems "Nothing has been changed."
@@ -179,10 +192,6 @@ step_preflight() {
     fi
   done
   for node in "${nodes[@]}"; do
-    text=${says["$node starter"]:-}
-    if [[ -n $text ]]; then
-      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Take it out there: systemctl edit --full $text"
-    fi
     if [[ " ${owner_of[*]} " == *" $node "* && ! -e $WORK_DIR/cutover-begun ]] && ! runs_keepalived "$node"; then
       problem "$node holds addresses, and $KEEPALIVED_UNIT does not run there: what has put them up?"
     fi

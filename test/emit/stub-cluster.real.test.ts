@@ -156,6 +156,30 @@ describe('a cluster that does not start at boot', () => {
   });
 });
 
+it('names in corosync.conf are told with their remedy, and so is a cloud-init that would forget them', () => {
+  const world = worldOf('pair');
+  world.layCluster({ name: 'db' });
+  const notes = (commands: string) =>
+    world
+      .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\nlook\n${commands}`)
+      .output.match(/(?<=^note {4}).*/gm);
+  const named = (cure: string) =>
+    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf names ${node}, .*: ${cure}`));
+  const rewritten = (node: string) =>
+    expect.stringMatching(`^cloud-init writes /etc/hosts of ${node} .* ssh `);
+  world.lay('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
+  world.lay('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
+  for (const commands of ['check_cluster', 'option[no-rollback]=yes\nstep_preflight'])
+    expect(notes(commands)).toEqual([...named('pcs cluster sync$'), rewritten('lb2')]);
+  world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
+  world.lay('etc/lb2/cloud-init.disabled', '');
+  expect(notes('made_here() { :; }\ntell_names')).toEqual([
+    ...named('migrate.sh, started again'),
+    rewritten('lb1'),
+  ]);
+  expect(notes('says["lb1 address"]="192.0.2.1 fd00::2"\ntell_names')).toBeNull();
+});
+
 describe('the token and the links', () => {
   const withToken = (token: number) => {
     const world = worldOf('pair');
@@ -263,12 +287,14 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.read('work/added-nodes')).toBe('');
   });
 
-  it('lets Keepalived start on none that joins while Pacemaker has the addresses', () => {
+  it('gives one that joins an address, and lets no Keepalived start there beside Pacemaker', () => {
     const world = partial([first, second]);
     world.call(
       'migrate.sh',
       `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes inside_nodes='${first} ' missing_nodes='${third} '\nadd_missing_nodes`,
     );
+    // The plan of this call names no address for it.
+    expect(world.clusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);
     const calls = world.calls().map(({ node, words }) => `${node} ${words.slice(0, 3).join(' ')}`);
     const disabled = calls.indexOf(`${third} disable keepalived.service`);
     expect(disabled).toBeGreaterThan(-1);
@@ -292,6 +318,9 @@ describe('a cluster that only some of the nodes belong to', () => {
     for (const world of [lost, other]) {
       const { status, output } = stepCluster(world);
       expect(output).toMatch(/no cluster is ever destroyed here/);
+      expect(output).toMatch(
+        /new machine .* pcs cluster node remove NODE --skip-offline --force\. Then start/,
+      );
       expect(status).toBe(1);
       expect(world.clusterCommands()).toEqual([]);
     }
