@@ -73,7 +73,7 @@ function stopsOf({ notifyScripts, name }: VrrpInstance | SyncGroup, read: ReadSc
     .flatMap(({ verb, ...stop }) =>
       verb === 'stop' ? [{ ...stop, startsInFault: started.has(stop.unit) }] : [],
     );
-  return [...new Map(found.toReversed().map((stop) => [stop.unit, stop])).values()];
+  return [...new Map([...found].reverse().map((stop) => [stop.unit, stop])).values()];
 }
 
 /** Keepalived tells a script of all events which one it is. */

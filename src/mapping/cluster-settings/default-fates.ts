@@ -65,6 +65,7 @@ vrrp_instance: unicast_src_ip
     also: not-needed
 vrrp_instance: unicast_peer
     equivalent: Adverts went to these addresses. They are proposed as the addresses of the other nodes in the cluster.
+    also: not-needed
 vrrp_instance: unicast_fault_no_peer
     not-needed: It guarded against a missing list of peers. The cluster has a list of its nodes.
 vrrp_instance: kernel_rx_buf_size

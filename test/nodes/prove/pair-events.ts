@@ -44,7 +44,8 @@ export const standby: PairEvent = {
 export const standStill = (timeMs: number): PairEvent => ({
   event: `all processes pause for ${timeMs / 1000} s`,
   leave: onLb1(
-    `python3 -c 'import os, signal, time; os.kill(-1, signal.SIGSTOP); time.sleep(${timeMs / 1000}); os.kill(-1, signal.SIGCONT)'`,
+    // In the place of the shell: nsenter would stop with that, and nobody would wake it.
+    `exec python3 -c 'import os, signal, time; os.kill(-1, signal.SIGSTOP); time.sleep(${timeMs / 1000}); os.kill(-1, signal.SIGCONT)'`,
   ),
 });
 
