@@ -73,7 +73,7 @@ OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destinat
 describe.skipIf(!isPossible || !requireTool('python3'))(
   'what the kernel tells the process that tracks',
   () => {
-    it('of a link: down, without a carrier, gone and back, whatever its name is', async () => {
+    it('of a link: down, without a carrier, gone, and back once it stays, whatever its name is', async () => {
       const host = await openHost();
       const odd = "a;b'$(x)ü";
       const pair = (name: string) => [
@@ -88,22 +88,12 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
       for (const name of ['eth0', 'eth1', odd])
         await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
+      // What flaps is not back.
+      host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
       host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
       for (const name of ['eth0', 'eth1'])
-        await expect.poll(() => told(name), atOnce).toEqual(['0', '1', '0']);
-      await expect.poll(() => told('none'), atOnce).toEqual(['1', '0']);
-    });
-
-    it('of a link that flaps, of which Pacemaker hears twice a second at most, and the last state', async () => {
-      const host = await openHost();
-      const told = trackLinks(host, ['eth1']);
-      await expect.poll(() => told('eth1'), soon).toEqual(['0']);
-      const flap =
-        'for _ in $(seq 15); do ip link set eth1 up; sleep 0.03; ip link set eth1 down; sleep 0.03; done';
-      const beganMs = performance.now();
-      host.run(['sh', '-c', flap]);
-      await expect.poll(() => told('eth1').at(-1), atOnce).toBe('1');
-      expect(told('eth1').length).toBeLessThanOrEqual(2 + (performance.now() - beganMs) / 500);
+        await expect.poll(() => told(name), soon).toEqual(['0', '1', '0']);
+      await expect.poll(() => told('none'), soon).toEqual(['1', '0']);
     });
 
     it('of addresses that somebody deletes, which are back within a second, with their routes', async () => {

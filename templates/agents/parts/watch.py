@@ -28,8 +28,9 @@ KEPT_S = 10
 LOOK_S, LOOK_AGAIN_S = 60, 5
 # Between two looks at the addresses: a start adds many, and the kernel tells of each.
 PAUSE_S = 0.2
-# Between two values of an attribute. The transition-delay begins again at each, so a link that flaps would hold up all.
-CALM_S = 0.5
+# Until a link that is back counts. Corosync has to find the other nodes again, or this one would take the addresses as if
+# it were alone. And the transition-delay begins again at each change, so that a link that flaps would hold up all.
+BACK_S = 2
 RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
 
 
@@ -80,7 +81,7 @@ class Tracked:
         self.name, self.settings, self.words = name, settings, words
         self.attribute = settings["name"]
         self.value = self.told = None
-        self.due = self.tell_due = 0.0
+        self.due = 0.0
         self.prepare()
 
     def prepare(self):
@@ -94,15 +95,12 @@ class Tracked:
             say("%s: %s" % (self.name, why))
         self.value = value
 
-    def is_untold(self):
-        return self.value not in (None, self.told)
-
-    def tell(self, now):
-        """False if Pacemaker does not answer."""
-        if self.is_untold() and now >= self.tell_due:
+    def tell(self):
+        """Whether Pacemaker knows."""
+        if self.value not in (None, self.told):
             if ask("attrd_updater", "-n", self.attribute, "-U", self.value, "-d", "0") is None:
                 return False
-            self.told, self.tell_due = self.value, now + CALM_S
+            self.told = self.value
         return True
 
     def step(self, now):
@@ -114,11 +112,18 @@ class Tracked:
 class Link(Tracked):
     """An interface, which is up as Keepalived sees it: set up, and with a link."""
 
+    counts_at = 0.0
+
     def look(self, now):
         interface = "/sys/class/net/" + self.words[0]
         is_up = int(read(interface + "/flags") or b"0", 16) & 1
         state = read(interface + "/operstate").strip()
         has_link = is_up and state in (b"up", b"unknown")
+        self.counts_at = (self.counts_at or now + BACK_S) if has_link and self.value == "1" else 0.0
+        if now < self.counts_at:
+            self.due = self.counts_at
+            return
+        self.counts_at = 0.0
         self.change("0" if has_link else "1", "it has a link" if has_link else "it has no link")
 
 
@@ -366,7 +371,7 @@ class Watch:
 
     def tell(self, now):
         """An attribute daemon that does not answer is not asked for each attribute, or all else would wait."""
-        if now >= self.tell_due and not all(one.tell(now) for one in self.tracked.values()):
+        if now >= self.tell_due and not all(one.tell() for one in self.tracked.values()):
             self.tell_due = time.monotonic() + 1
 
     def look_soon(self, now):
@@ -374,7 +379,6 @@ class Watch:
 
     def wait(self, now):
         due = [one.ends if one.child else one.due for one in [*self.tracked.values(), *self.former]]
-        due += [max(one.tell_due, self.tell_due) for one in self.tracked.values() if one.is_untold()]
         ends = min([now + 1, self.addresses_due, *due])
         ready = select.select([self.kernel, WOKEN], [], [], max(0.0, ends - time.monotonic()))[0]
         if WOKEN in ready and signal.SIGHUP in os.read(WOKEN, 4096):
