@@ -45,7 +45,7 @@ export const companionFindings = findings({
   usedTwice: `KP450 error: two services use the same disk, directory or server
     Two nodes that mount one disk at the same time destroy its data. Two services that run on one node cannot share a directory, the NFS server or a web server configuration. Services that follow different instances may run on different nodes or on the same one. Two different names of one disk are not detected.`,
   waitsInCircle: `KP451 error: services wait for each other
-    If each of two services starts after the other, neither starts. The same is true for instances that each need a service of the other one, or for one that needs its own before it starts.`,
+    If each of two services starts after the other, neither starts. The same is true for instances that each need a service of the other one.`,
   fsidTwice: `KP452 error: two exports have one fsid
     Clients identify an export by its fsid. With the same fsid for two directories they would see the files of the wrong one.`,
   nearlyNamed: `KP454 warning: a file that looks like kp2pcm.yaml is not read

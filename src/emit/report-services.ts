@@ -14,7 +14,17 @@ export function reportServiceOffers(plan: Plan) {
     return agent ? [{ group, nodes: configured.map(({ name }) => commandsOn(name, agent)) }] : [];
   });
   const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
+  // A check that stays may depend on the service: then the scripts stay too.
+  const offered = new Set(plan.offers?.map(({ check }) => agents.get(check)?.attributes['name']));
+  const waiting = plan.constraints.flatMap((rule) =>
+    rule.kind === 'rule' &&
+    rule.score === '-INFINITY' &&
+    /^track-(?:script|process)$/.test(rule.origin.rule) &&
+    !offered.has(rule.attribute)
+      ? rule.resource
+      : [],
+  );
   return followingServices(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
-    first ? [{ id: first.id, group, unit }] : [],
+    first && !waiting.includes(group) ? [{ id: first.id, group, unit }] : [],
   );
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { emitReport } from '../../src/emit/report.ts';
 import { translate } from '../../src/translate.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { codesOf, memoryTree } from '../memory-tree.ts';
@@ -108,7 +109,7 @@ it.each<[string, Parts, line: string]>([
   const [warning, ...others] = warningsOf(translation);
   expect(others).toEqual([]);
   expect(warning?.summary).toContain('can never take');
-  expect(warning?.detail).toMatch(/^Today .* stops haproxy .*FAULT.*After the migration/);
+  expect(warning?.detail).toMatch(/Today .* stops haproxy .*FAULT.*After the migration/);
   const shown = translation.sources.find(({ name }) => name === warning?.at?.file);
   expect(shown?.lines[(warning?.at?.line ?? 0) - 1]?.split(' ')[0]).toBe(line);
   expect(warning?.notes.find(({ text }) => text.startsWith('chk '))?.at).toMatchObject({ line: 1 });
@@ -179,13 +180,63 @@ it.each<[string, Parts]>([
   expect(codesOf({ diagnostics })).toContain('KP354');
 });
 
-it('--manage-services refuses a group that would wait for its own service', () => {
-  const parts = {
-    check: 'script /etc/keepalived/c.sh',
-    notify: twins,
-    scripts: { 'c.sh': 'pidof haproxy && curl -f http://localhost/\n' },
-  };
-  expect(translated(parts, { manageServices }).plan).toBeUndefined();
-  expect(codesOf(translated(parts, { manageServices }))).toContain('KP451');
-  expect(translated(parts).plan).toBeDefined();
+const agentsOf = ({ plan }: ReturnType<typeof translated>) =>
+  plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : []));
+const twinsOf = (unit: string) => twins.replaceAll('haproxy', unit);
+const reportOf = ({ plan }: ReturnType<typeof translated>) => (plan ? emitReport(plan).text : '');
+
+it.each([
+  'script "curl -sf http://127.0.0.1/"',
+  'script /opt/unreadable',
+  'script "pgrep -F /run/haproxy.pid"',
+  'script "pidof some-daemon"',
+  'script "pidof haproxy"\nweight 0 reverse',
+  `script "/bin/sh -c 'pidof haproxy && curl -f http://localhost/'"`,
+])(
+  '--manage-services leaves the scripts, and is not offered, where a check may wait for their service: %s',
+  (check) => {
+    const translation = translated({ check, notify: twins }, { manageServices });
+    expect(agentsOf(translation)?.filter((agent) => agent.startsWith('systemd:'))).toEqual([]);
+    expect(translation.diagnostics.find(({ code }) => code === 'KP328')?.detail).toMatch(/^chk can forbid/);
+    expect(reportOf(translated({ check, notify: twins }))).not.toContain('systemd:haproxy in');
+  },
+);
+
+it.each([
+  'script "systemctl is-active other"',
+  'script "pidof nginx"',
+  'script "ping -c 1 192.0.2.9"',
+  'script /opt/unreadable\nweight -60',
+])(
+  '--manage-services replaces the scripts beside a check that cannot wait for their service: %s',
+  (check) => {
+    expect(agentsOf(translated({ check, notify: twins }, { manageServices }))).toContain('systemd:haproxy');
+    expect(reportOf(translated({ check, notify: twins }))).toContain('systemd:haproxy in');
+  },
+);
+
+it.each([
+  ['named', 'bind9'],
+  ['dhcpd', 'isc-dhcp-server'],
+])('the process %s is the unit %s, and one resource', (process, unit) => {
+  const parts = { check: `script "pidof ${process}"`, notify: twinsOf(unit) };
+  expect(warningsOf(translated(parts))[0]?.summary).toMatch(/take them over$/);
+  const agents = agentsOf(translated(parts, { manageServices }));
+  expect(agents?.filter((agent) => agent.startsWith('systemd:'))).toEqual([`systemd:${unit}`]);
+});
+
+it.each([
+  ['script "/usr/bin/curl -sf http://127.0.0.1:80/"', 'haproxy'],
+  ['script "wget -q http://[::1]/"', 'haproxy'],
+  ['script "nc -z localhost 25"', 'postfix'],
+  ['script /usr/bin/pg_isready', 'postgresql'],
+  ['script /opt/check_haproxy.sh\nweight -60', 'haproxy'],
+])('a guess reads as a guess in MIGRATION.md: %s', (check, unit) => {
+  expect(reportOf(translated({ check, notify: twinsOf(unit) }))).toContain(
+    `, if chk needs ${unit}.** That it does is a guess`,
+  );
+});
+
+it('a request to this node that names another server is no guess', () => {
+  expect(warningsOf(translated({ check: 'script "curl localhost/nginx_status"', notify: stop }))).toEqual([]);
 });

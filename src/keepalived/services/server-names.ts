@@ -1,4 +1,4 @@
-/** Processes whose unit has another name. */
+/** Processes whose unit has another name, and clients that ask for one. */
 const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
   ['postmaster', 'postgresql'],
   ['postgres', 'postgresql'],
@@ -7,6 +7,9 @@ const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
   ['redis-server', 'redis'],
   ['master', 'postfix'],
   ['rpc.nfsd', 'nfs-server'],
+  ['pg_isready', 'postgresql'],
+  ['mysqladmin', 'mysql'],
+  ['redis-cli', 'redis'],
 ]);
 
 /** The guessed unit of a process; the name itself for any other. */
@@ -21,10 +24,20 @@ const alike: readonly (readonly string[])[] = [
   ['nfsserver', 'nfs-server', 'nfs-kernel-server', 'nfs', 'nfsd'],
   ['pgsql', 'postgresql', 'postgres'],
   ['nfs-ganesha', 'ganesha.nfsd', 'ganesha'],
+  ['named', 'bind9'],
+  ['dhcpd', 'isc-dhcp-server'],
 ];
+
+/** Their processes have no other names than these. */
+export const knownServers = [...alike.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
 /** Its own name and those that a check or a notify script may use. */
 export function unitsOfAgent(agent: string): string[] {
   const unit = agent.replace(/^.*:/, '').replace(/\.service$/, '');
   return [...new Set([unit, unitOfProcess(unit), ...(alike.find((names) => names.includes(unit)) ?? [])])];
+}
+
+/** Of a unit; the processes of a template's instance have the name of the template. */
+export function namesOf(unit: string): string[] {
+  return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }

@@ -1,7 +1,7 @@
 import { entryIn } from '../../../grammar/source/table-entry.ts';
 import type { VrrpScript } from '../node-configuration.ts';
 import type { TrackedProcess } from '../tracking/tracked-objects.ts';
-import { unitOfProcess } from './server-names.ts';
+import { knownServers, namesOf, unitOfProcess } from './server-names.ts';
 
 /** What a check's command tests, if it does nothing else. */
 export type Idiom =
@@ -71,6 +71,13 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
   return isKnown && (!needs || options.some((option) => needs.test(option)))
     ? of(operands, options)
     : undefined;
+}
+
+/** Whether a check is sure not to ask for a unit. Any process may be that of a unit whose name is not known. */
+export function asksForOther(idiom: Idiom | undefined, unit: string): boolean {
+  if (idiom?.kind !== 'service') return idiom !== undefined;
+  const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
+  return isSure && !namesOf(idiom.unit).some((name) => namesOf(unit).includes(name));
 }
 
 /** What a script does to one service, if it does nothing else. */

@@ -10,7 +10,7 @@ import type {
 import type { ReadScript } from '../tracking/acting-scripts.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { commandsRun } from './commands-run.ts';
-import { unitsOfAgent } from './server-names.ts';
+import { knownServers, namesOf, unitOfProcess, unitsOfAgent } from './server-names.ts';
 import { foundIn, idiomOf, serviceCallsOf } from './service-idioms.ts';
 
 /** States without the addresses. */
@@ -35,7 +35,7 @@ export interface StoppedCheck {
   /** The block of the instance or sync group with the notify script. */
   readonly owner: BoundDirective;
   readonly stop: ServiceStop;
-  /** Whether it asks for nothing else, or only has the name of the service. */
+  /** Whether it asks for nothing else, or only has the name of the service or asks this node. */
   readonly asks: Answer;
   /** How long after the stop it fails. */
   readonly failsAfterMs: number;
@@ -99,6 +99,9 @@ type Answer = 'only' | 'also' | 'perhaps';
 /** Commands of a check that ask for nothing. */
 const plumbing = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?)(?: |$)/;
 
+/** Some server of this node has to answer. */
+const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
+
 /** The checks of a node, and whether each asks for a service. */
 function askingFor({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
   return [
@@ -120,7 +123,10 @@ function askingFor({ scripts, trackProcesses }: NodeConfiguration, read: ReadScr
 function questionOf({ name, argv }: VrrpScript, read: ReadScript): (unit: string) => Answer | undefined {
   const commands = commandsRun(argv, read).map(({ words }) => words.join(' '));
   const calls = commands.flatMap((command) => foundIn(command, someCalls) ?? []);
-  const said = wordsOf([name, ...argv, ...commands].join(' '));
+  const served = commands.map((command) => unitOfProcess(command.replace(/^\S*\/| .*/g, '')));
+  const said = wordsOf([name, ...argv, ...commands, ...served].join(' '));
+  const isNamed = (known: string) => said.includes(wordsOf(known));
+  const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = namesOf(unit);
     // It then runs again on every node.
@@ -130,18 +136,13 @@ function questionOf({ name, argv }: VrrpScript, read: ReadScript): (unit: string
     if (commands.some(asks))
       return commands.every((command) => asks(command) || plumbing.test(command)) ? 'only' : 'also';
     // A command that asks for something else may have the name of the service all the same.
-    return !idiomOf({ argv }) && names.some((known) => said.includes(wordsOf(known))) ? 'perhaps' : undefined;
+    return !idiomOf({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
   };
 }
 
 function asksForOne(check: Parameters<typeof idiomOf>[0], names: readonly string[]): boolean {
   const idiom = idiomOf(check);
   return idiom?.kind === 'service' && unitsOfAgent(idiom.unit).some((name) => names.includes(name));
-}
-
-/** Of a unit; the processes of a template's instance have the name of the template. */
-function namesOf(unit: string): string[] {
-  return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }
 
 /** With a space around each, so that a name of several words is found as a whole: php-fpm. */

@@ -109,24 +109,35 @@ function build(
 /** The first script of each service that scripts still start, unless another message is about it. */
 function stillStarting({ groups, services, options }: RuleContext): Diagnostic[] {
   const own = new Set(options.companion?.services.flatMap(unitsOfService));
-  const starting = groups
-    .flatMap(scriptsOf)
-    .flatMap(({ script, call }) =>
-      script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit }] : [],
-    );
-  return [...groupedBy(starting, ({ unit }) => unit)].flatMap(([unit, [{ script }]]) => {
+  const starting = groups.flatMap((group) =>
+    scriptsOf(group).flatMap(({ script, call }) =>
+      script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
+    ),
+  );
+  return [...groupedBy(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
     if (services.notified.some((service) => service.unit === unit)) return [];
     if (services.called.some((call) => call.script === script && (call.isLeft || call.isAgainst))) return [];
-    const isTaken = own.has(unit);
+    const check = services.waitingFor(unit, group.id)?.name;
+    const [detail, help] = own.has(unit)
+      ? [
+          `kp2pcm.yaml has ${unit} already, and a service is one resource.`,
+          `the cluster runs this service: remove the script, and those that stop ${unit}`,
+        ]
+      : check === undefined
+        ? [
+            `Not every node has a script that only stops ${unit}, or other scripts manage it too.`,
+            `let notify_backup stop ${unit} on every node, with nothing else in the command, in one instance only`,
+          ]
+        : [
+            `${check} can forbid a node, and may depend on ${unit}. As a member of ${group.id}, ${unit} would start only after the addresses, which would wait for ${check}.`,
+            `remove ${check} from ${group.source.name}, since the cluster would monitor ${unit}; or let it ask for one unit with systemctl is-active`,
+          ];
+    const { words, span: at } = script.from.directive;
     return report(pacemakerFindings.notifyStays, {
-      summary: `${script.from.directive.words[0].value} still starts ${unit}`,
-      detail: isTaken
-        ? `kp2pcm.yaml has ${unit} already, and a service is one resource.`
-        : `Not every node has a script that only stops ${unit}, or other scripts manage it too.`,
-      at: script.from.directive.span,
-      help: isTaken
-        ? `the cluster runs this service: remove the script, and those that stop ${unit}`
-        : `let notify_backup stop ${unit} on every node, with nothing else in the command, in one instance only`,
+      summary: `${words[0].value} still starts ${unit}`,
+      detail,
+      at,
+      help,
     });
   });
 }

@@ -1,11 +1,12 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { after, type Conditions, usualConditions } from '../../keepalived/election/conditions.ts';
-import type {
-  Contender,
-  ElectionGroup,
-  StoppedService,
-  TrackedObject,
+import {
+  type Contender,
+  type ElectionGroup,
+  type StoppedService,
+  type TrackedObject,
+  withTracked,
 } from '../../keepalived/election/contender.ts';
 import { countedObjects, effectivePriority } from '../../keepalived/election/effective-priority.ts';
 import { settle } from '../../keepalived/election/settle.ts';
@@ -84,8 +85,14 @@ function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...Sta
 }
 
 /** With a weight the others lose as much as the node on which the check fails. Undefined where the stop makes no difference. */
-function movesNothing(group: ElectionGroup, { object, stopped }: StandbyCheck): Effect | undefined {
-  if (stopped.state !== 'backup' || stopped.isGuess) return undefined;
+function movesNothing(given: ElectionGroup, { object, stopped }: StandbyCheck): Effect | undefined {
+  if (stopped.state !== 'backup') return undefined;
+  // As if the guess were right: the message says that it is one.
+  const group = withTracked(given, (tracked) =>
+    tracked.map((one) =>
+      one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,
+    ),
+  );
   const [usual, ...others] = settle(group, usualConditions, []);
   const [index = -1, ...more] = usual?.masters ?? [];
   const holder = group.contenders[index];
@@ -115,11 +122,11 @@ function tell(
   const { unit, by, isGuess } = stopped;
   const [entry, definition = entry] = object.from;
   const migrated = remains
-    ? 'After the migration this is the same: Pacemaker runs the same scripts and the same check.'
+    ? `After the migration this is the same: ${unit} is still stopped there, and the check still counts.`
     : `After the migration it is over: the cluster runs ${unit} with the addresses, and does not use the check.`;
   return report(pacemakerFindings.checkOfStopped, {
-    summary,
-    detail,
+    summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
+    detail: isGuess ? `That it does is a guess from its name and its command. ${detail}` : detail,
     after: migrated,
     at: by[0],
     notes: [
