@@ -55,7 +55,7 @@ export interface Diagnostic {
   readonly help?: string;
   /** The text that should be at `at`, only where that is certain. */
   readonly suggestion?: { readonly at: Span; readonly text: string };
-  /** As of its finding. */
+  /** As of its finding, or of this message alone. */
   readonly isOfToday?: true;
 }
 
@@ -68,7 +68,7 @@ export interface Reported<T> {
 export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
-  /** Of a finding about today's failover: a sentence on what the cluster does instead; without it, the same. */
+  /** What the cluster does instead of today's failover; without it, the same. It makes any message one of today. */
   readonly after?: string | undefined;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
@@ -80,7 +80,8 @@ export interface ReportDetails {
 /** Makes a diagnostic of a finding. */
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
   const { summary, after = 'After the migration it is the same.', at, notes, help, suggestion } = details;
-  const detail = finding.isOfToday ? [details.detail, after].filter(Boolean).join(' ') : details.detail;
+  const isOfToday = finding.isOfToday || details.after !== undefined;
+  const detail = isOfToday ? [details.detail, after].filter(Boolean).join(' ') : details.detail;
   return {
     code: finding.code,
     severity: finding.severity,
@@ -90,7 +91,7 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
     ...(at !== undefined && { at }),
     ...(help !== undefined && { help }),
     ...(suggestion?.text !== undefined && { suggestion: { at: suggestion.at, text: suggestion.text } }),
-    ...(finding.isOfToday && { isOfToday: true }),
+    ...(isOfToday && { isOfToday: true }),
   };
 }
 

@@ -3,7 +3,15 @@ import type { Release } from '../../grammar/source/release.ts';
 import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election/rules-of-release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
-import { disagreements, hasWeight, inTurn, type Member, nodesOf, placeOf } from './disagreements.ts';
+import {
+  disagreements,
+  hasWeight,
+  inTurn,
+  type Member,
+  nodesOf,
+  onOneNode,
+  placeOf,
+} from './disagreements.ts';
 import type { FailoverCluster, FailoverInstance } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { withoutCopies } from './whose-file.ts';
@@ -66,7 +74,8 @@ function routerIds({ name, members }: FailoverInstance) {
   if (ids.size < 2) return undefined;
   return report(clusterFindings.routerIdsDiffer, {
     summary: `${name} has virtual_router_ids ${[...ids].join(' and ')} on different nodes`,
-    detail: 'The nodes ignore each other’s adverts: each has the addresses. Pacemaker runs them on one node.',
+    detail: 'The nodes ignore each other’s adverts: each has the addresses.',
+    after: onOneNode,
     ...settings(members, 'virtual_router_id', ({ virtualRouterId }) => virtualRouterId),
     help: 'if these are one instance, correct the identifier; if not, give them different addresses',
   });
@@ -103,6 +112,8 @@ function differingLists(
   return report(clusterFindings.addressesDiffer, {
     summary: `${name} has ${excluded ? 'excluded addresses that differ' : 'other addresses'} on different nodes: ${lacks.join('; ')}`,
     detail: `${counts} Pacemaker runs the addresses of all lists.`,
+    after:
+      !excluded && comparesAddresses(release) ? 'After the migration only one node has them.' : undefined,
     at: shown.first.from.directive.span,
     notes: shown.without.map((member) => ({
       text: `the addresses of ${member.node} are here`,
@@ -185,6 +196,7 @@ function intervals({ name, members }: FailoverInstance): Diagnostic | undefined 
   return report(clusterFindings.intervalsDiffer, {
     summary: `${name} has advert_int ${[...values].join(' and ')} on different nodes`,
     detail: 'A version 2 node drops adverts with another interval: both become master.',
+    after: onOneNode,
     ...settings(members, 'advert_int', ({ advertIntervalMs: { value, ...line } }) => ({
       value: value / 1000,
       ...line,

@@ -13,6 +13,8 @@ import { clusterFindings } from './findings.ts';
 
 export type Member = MemberOf<VrrpInstance>;
 
+export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
+
 /** Where nodes of one instance ignore each other's adverts, or track different checks. */
 export function disagreements(
   instance: FailoverInstance,
@@ -69,7 +71,8 @@ function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
   return report(clusterFindings.versionsDiffer, {
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
-    detail: 'Each drops the other’s adverts: both become master. Pacemaker runs the addresses on one node.',
+    detail: 'Each drops the other’s adverts: both become master.',
+    after: onOneNode,
     ...inTurn(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
@@ -107,7 +110,8 @@ function authentication(
     summary: sameType
       ? `${name} has another password on ${other.node} than on ${first.node}`
       : `${name} has auth_type ${first.type} on ${first.node} and ${other.type} on ${other.node}`,
-    detail: `Each drops the adverts of the other: both become master.${sameType ? ' Only the first eight bytes of a password are compared.' : ''} Pacemaker runs the addresses on one node, without this authentication.`,
+    detail: `Each drops the adverts of the other: both become master.${sameType ? ' Only the first eight bytes of a password are compared.' : ''}`,
+    after: onOneNode,
     at: first.at,
     notes: [
       { text: `${other.node}: ${sameType ? 'another password' : `auth_type ${other.type}`}`, at: other.at },

@@ -6,7 +6,7 @@ export const clusterFindings = findings({
     kp2pcm moves virtual addresses from VRRP to Pacemaker. This configuration has no vrrp_instance that Keepalived runs: a pure LVS director, for example, can stay with Keepalived.`,
   peersUnknown: `KP202 warning: only one node’s configuration is known
     One file contains neither the names nor the priorities of the peers. The scripts have the names in variables at the top and refuse to run until these resolve. The peer of a MASTER gets a score just below it; the peers of a BACKUP get the same score. For an exact translation give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
-  routerIdsDiffer: `KP203 warning: nodes use different virtual_router_ids for the same addresses
+  routerIdsDiffer: `KP203 warning today: nodes use different virtual_router_ids for the same addresses
     Nodes with different identifiers ignore each other’s adverts: each becomes master and has the addresses. Pacemaker runs them on one node only, which is almost certainly what was intended.`,
   addressesDiffer: `KP204 warning: nodes list different addresses for one instance
     Up to 2.3.2 a node ignores an advert with other addresses than its own, so that both become master. Later releases accept it, and the master has only the addresses of its own list. Pacemaker runs the addresses of all lists, on one node.`,
@@ -16,7 +16,7 @@ export const clusterFindings = findings({
     The state only says how a node starts; the priorities decide the election.`,
   masterNotHighest: `KP207 warning: the node with state MASTER does not have the highest priority
     The state only says how a node starts. The node with the highest priority takes the addresses, unless it has nopreempt and another node has them. The translation follows the priorities.`,
-  intervalsDiffer: `KP208 warning: nodes use different advert_int values in VRRP version 2
+  intervalsDiffer: `KP208 warning today: nodes use different advert_int values in VRRP version 2
     A node with VRRP version 2 drops adverts with an interval other than its own, so that both become master. Pacemaker has one timing for the whole cluster, based on the shortest interval.`,
   missingOnNode: `KP209 warning: an instance is missing on a node
     Only nodes that configure an instance can have its addresses. The translation excludes the other nodes.`,
@@ -28,11 +28,11 @@ export const clusterFindings = findings({
     If only some nodes have a sync group, or its members differ, only those nodes move the instances together. Pacemaker keeps them together on all nodes.`,
   prefixesDiffer: `KP212 warning: nodes give one address different prefix lengths
     Pacemaker configures an address once for all nodes, with the prefix length of the first node. Only where the prefix length is the same can the cutover take over the address without removing it.`,
-  authenticationDiffers: `KP213 warning: nodes authenticate differently
+  authenticationDiffers: `KP213 warning today: nodes authenticate differently
     A node drops adverts with another authentication type or password than its own and logs it, so that both become master. Only the first eight bytes of a password are compared. Pacemaker runs the addresses on one node and does not use these passwords.`,
-  versionsDiffer: `KP214 warning: nodes use different VRRP versions
+  versionsDiffer: `KP214 warning today: nodes use different VRRP versions
     A node drops adverts of another version than its own and logs \`wrong version\`, so that both become master. The version is that of the instance, else vrrp_version in global_defs, else 2; IPv6 uses 3.`,
-  transportDiffers: `KP215 warning: nodes do not receive each other’s adverts
+  transportDiffers: `KP215 warning today: nodes do not receive each other’s adverts
     Adverts go to the unicast peers, if there are any, else to the multicast group. A node that is not listed as a peer, or that expects multicast, does not receive them and also becomes master.`,
   wrongSource: `KP222 warning today: a node cannot have the source address of its adverts
     Several nodes have the same unicast_src_ip or mcast_src_ip, or a virtual address as unicast_src_ip. A node with unicast_peer that lacks the address logs \`entering FAULT state (src address not configured)\` and never takes over (Keepalived 2.1 and later). With multicast, and up to 2.0, the node that has the address drops the adverts of the others, and several can be master. The cluster does not use these addresses: after the migration the virtual addresses can move to each of the nodes.`,

@@ -3,7 +3,7 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import { otherPeers } from './cluster-nodes.ts';
-import { inTurn, type Member, nodesOf, placeOf } from './disagreements.ts';
+import { inTurn, type Member, nodesOf, onOneNode, placeOf } from './disagreements.ts';
 import type { FailoverCluster, FailoverInstance } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { wrongSource, wrongSources } from './source-addresses.ts';
@@ -36,6 +36,7 @@ function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
   return report(clusterFindings.transportDiffers, {
     summary: `${name} uses unicast on ${nodesOf(unicast)} only`,
     detail: 'The others use the multicast group and do not receive its adverts: both become master.',
+    after: onOneNode,
     ...inTurn(
       members,
       (member) => `${member.node}: ${isUnicast(member) ? 'unicast' : 'multicast'}`,
@@ -66,7 +67,8 @@ function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
   const peersOf = (member: Member) => placeOf(member, member.configured.unicastPeers[0]?.from);
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} is not complete: ${gaps.map(({ text }) => text).join('; ')}`,
-    detail: `${noAdverts} ${onOneNode}`,
+    detail: noAdverts,
+    after: onOneNode,
     at: peersOf(first.sender),
     notes: [
       ...first.lacking.map((other) => ({
@@ -89,7 +91,8 @@ function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${nodesOf(members, ' and ')}: a node lists itself, and none the other`,
-    detail: `${noAdverts} ${onOneNode}`,
+    detail: noAdverts,
+    after: onOneNode,
     ...inTurn(
       members,
       ({ node }) => `the peers of ${node} are here`,
@@ -100,7 +103,6 @@ function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
 }
 
 const noAdverts = 'A node that is not listed receives no adverts and can become master beside another one.';
-const onOneNode = 'Pacemaker runs the addresses on one node.';
 const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /** Peers that none of the given files has as a source; reported only if the source of every node is known. */

@@ -54,6 +54,7 @@ function reportView(plan: Plan) {
   const notifyScripts = reportNotifyScripts(plan);
   const drawing = drawCluster(plan);
   const isToldThere = (fate: Fate) => notifyScripts.length > 0 && isOfNotifyScript(fate);
+  const shape = clusterShape(plan);
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
@@ -65,7 +66,7 @@ function reportView(plan: Plan) {
     ...reportBefore(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /** A sentence; empty where the layout has no name. */
-    shape: clusterShape(plan),
+    shape: shape !== '' && plan.faults ? `${shape} That is the plan; for today see "To decide".` : shape,
     drawing,
     signs: signsIn(drawing),
     scores: scoresInWords(plan),

@@ -13,11 +13,11 @@ export interface FailoverFault {
   readonly from: readonly Place[];
 }
 
-/** Messages in their order, of which one about today's failover is said once: its further places are notes. */
+/** Messages in their order, of which one about today's failover is said once: its further places are notes, unless each has a suggestion. */
 export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const alike = groupedBy(
     diagnostics.filter(({ isOfToday }) => isOfToday),
-    ({ summary, detail, help }) => JSON.stringify([summary, detail, help]),
+    ({ summary, detail, help, suggestion }) => JSON.stringify([summary, detail, help, suggestion]),
   );
   const others = new Map([...alike.values()].map(([first, ...rest]) => [first, rest]));
   return diagnostics.flatMap((diagnostic) => {
@@ -27,21 +27,21 @@ export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   });
 }
 
-/** A node that can never take over is worse than a check that moves nothing. */
-const keepsNodeAway = /^KP(?:146|158|222|358)$/;
+/** Two masters are worse than a node that can never take over, and that is worse than a check that moves nothing. */
+const rankOf = ({ code }: Diagnostic) =>
+  /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|358)$/.test(code) ? 1 : 2;
 
 /** What the messages say about today's failover, the worst first. */
 export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFault[] {
-  const found = diagnostics.filter(({ isOfToday }) => isOfToday);
-  const isWorse = ({ code }: Diagnostic) => keepsNodeAway.test(code);
-  return [...found.filter(isWorse), ...found.filter((fault) => !isWorse(fault))].map(
-    ({ summary, detail = '', help, at, notes }) => ({
+  const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
+  return faultsOnce(found)
+    .sort((one, other) => rankOf(one) - rankOf(other))
+    .map(({ summary, detail = '', help, at, notes }) => ({
       summary,
       detail,
       ...(help !== undefined && { help }),
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? placeOf(place) : [])),
-    }),
-  );
+    }));
 }
 
 const placeOf = ({ file, line, column }: Place): Place => ({ file, line, column });

@@ -5,7 +5,7 @@ import { failoverFaults, faultsOnce } from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
 const sample = findings({
   marked: `KP998 warning today: a check is dead
@@ -51,4 +51,35 @@ it('what is wrong with today’s failover is the first thing that MIGRATION.md s
   );
   const companion = companionOf('accepted:\n  - message: KP390\n    reason: a test\n');
   expect(firstPoint(translateNodes(pair, { companion }).plan)).not.toContain('Today');
+});
+
+const password = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;
+
+it.each([
+  ['identifiers', '', 'virtual_router_id 9'],
+  ['addresses', '', 'virtual_ipaddress {\n192.0.2.99/24\n}'],
+  ['intervals', '', 'advert_int 2'],
+  ['passwords', password('one'), password('other')],
+  ['versions', '', 'version 3'],
+  ['transports', '', 'unicast_peer {\n192.0.2.11\n}'],
+])('two masters by different %s come first, before a check that never runs', (_, one, other) => {
+  const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
+  const { plan } = translateNodes({
+    lb1: vrrpInstance({ before, priority: 150, lines: one }),
+    lb2: vrrpInstance({ before, priority: 100, lines: other }),
+  });
+  const [masters, check, ...more] = plan?.faults ?? [];
+  expect(masters?.detail).toMatch(/After the migration .*one node/);
+  expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
+  expect(plan && emitReport(plan).text).toContain('is standby. That is the plan');
+});
+
+it.each([
+  ['track_file drain {\nfile /run/drain\n}\n', 1],
+  ['vrrp_scrip chk {\nscript /bin/chk\n}\n', 1],
+  ['colour blue\n', 0],
+])('an unknown keyword is a fault of today only if it costs a check: %j', (before, count) => {
+  expect(translateNodes(vrrpPair({ before }), { keepalived: '2.0.19' }).plan?.faults ?? []).toHaveLength(
+    count,
+  );
 });

@@ -34,6 +34,6 @@ export const mistakeFindings = findings({
     An address without /N gets /32 for IPv4, /128 for IPv6. Keepalived does not accept a netmask such as 255.255.255.0, after the slash or as a word: it reports it and uses /32. With /32 the address works, but adds no route to its network.`,
   withoutEffect: `KP168 note: a line has no effect
     Keepalived reads the line but does not use it, because of another setting. Its log message, if there is one, is quoted. You can delete the line, unless something else was intended.`,
-  neverTracked: `KP169 warning: a check is defined, and no instance tracks it
+  neverTracked: `KP169 warning today: a check is defined, and no instance tracks it
     Keepalived logs \`Warning - script … is not used\` at its start and never runs the script: whatever it would find, the addresses stay. An instance uses a vrrp_script only if its track_script block, or that of its sync group, names it. Add the name there, or delete the vrrp_script.`,
 });

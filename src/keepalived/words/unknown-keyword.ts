@@ -26,12 +26,21 @@ export function unknownKeyword(unknown: UnknownWord): Diagnostic {
   const ofOthers = lookUp(table, word.value);
   if (ofOthers) return ofOtherReleases(unknown, ofOthers);
   const where = keywords.length === 0 ? 'at the top level' : `in ${keywords.join('/')}`;
+  const meant = suggests ? whatWasMeant(unknown) : {};
+  const after = afterLoss(meant.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
-    summary: `unknown keyword '${word.value}' ${where}`,
+    summary: `${after ? 'a check does not count: ' : ''}unknown keyword '${word.value}' ${where}`,
     detail: fateOfUnknown(release),
+    after,
     at: word.span,
-    ...(suggests && whatWasMeant(unknown)),
+    ...meant,
   });
+}
+
+/** Only the loss of a check is a fault of today's failover. */
+function afterLoss(keyword: string): string | undefined {
+  const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
+  return isCheck ? 'After the migration the check is missing too.' : undefined;
 }
 
 function whatWasMeant({ directive, table, keywords, release }: UnknownWord): Partial<ReportDetails> {
@@ -102,6 +111,7 @@ function ofOtherReleases(
   return report(keepalivedFindings.keywordOfOtherRelease, {
     summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
     detail: name === undefined ? fateOfUnknown(release) : fateOfMisnamed(keywords, release),
+    after: afterLoss(word.value),
     at: word.span,
     help: [...remedy, ...(other ? [other] : [])].join(', or '),
     suggestion: { at: word.span, text: name },
