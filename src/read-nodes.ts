@@ -33,7 +33,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     if (other) return { name, path, text, unread: [other], diagnostics: [] };
     const ast = parse(text.logical);
     const file = path === '-' ? '<stdin>' : path;
-    const { value, ...said } = understand(ast.value, name, file, release, has(missingIncludes));
+    const { value, ...said } = understand(ast.value, name, file, options.keepalived, has(missingIncludes));
     const read = scriptsOf(node, files);
     const configuration: NodeConfiguration = {
       ...value,

@@ -187,7 +187,9 @@ function nodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
 }
 
-function keepalivedRelease(text: string): Release {
+/** Empty for the series that is assumed anyway: its releases differ in what they run. */
+function keepalivedRelease(text: string): Release | '' {
+  if (text === '2.2') return '';
   const choices = `${series.join(', ')}, or a release such as 2.2.7`;
   return releaseNamed(text) ?? refuse(`Allowed choices are ${choices}.`);
 }

@@ -60,7 +60,8 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
     describe(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
-      invocation = { command: name, words, options: command.optsWithGlobals<Options>() };
+      const { keepalived, ...options } = command.optsWithGlobals<Options>();
+      invocation = { command: name, words, options: { ...options, ...(keepalived && { keepalived }) } };
     });
   }
   program

@@ -14,6 +14,7 @@ export function fatalProblems(
   instances: readonly VrrpInstance[],
   { dynamicInterfaces }: GlobalDefinitions,
   release: Release,
+  isAssumed: boolean,
 ): Diagnostic[] {
   const twins = [...groupedBy(instances, identifierSpace).values()].flatMap((space) =>
     space.flatMap((instance, index) => {
@@ -23,7 +24,7 @@ export function fatalProblems(
   );
   const others = instances.flatMap((instance) => [
     routerIdProblem(instance),
-    interfaceProblem(instance, release),
+    interfaceProblem(instance, release, isAssumed),
     addressProblem(instance, release),
     dynamicInterfaces.value ? [] : deviceProblem(instance),
     strictProblem(instance, release),
@@ -87,23 +88,24 @@ function alwaysNeedsInterface(release: Release): boolean {
 }
 
 /** What is meant to run without an interface, and does in other releases. */
-function unicastProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
+function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLinkLocal = source?.family === 'ipv6' && source.value >> 118n === 0x3fan;
-  if (!alwaysNeedsInterface(release) && !isLinkLocal) return [];
+  const isSure = alwaysNeedsInterface(release) || isLinkLocal;
+  if (!isSure && !isAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
-    summary: `keepalived ${release} does not run vrrp_instance ${instance.name} without an interface`,
-    detail: `${isLinkLocal ? 'Its source address is link-local, so Keepalived' : 'In this release Keepalived'} exits, although the instance is unicast: this node holds no address today.`,
+    summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
+    detail: `${isLinkLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast: this node holds no address today.`,
     after: `After the migration Pacemaker holds those of ${instance.name}, and rollback.sh would go back to a Keepalived without them.`,
     at: instance.directive.directive.span,
     help: 'add: interface NAME; or give the release of the host with --keepalived',
   });
 }
 
-function interfaceProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
+function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
   if (instance.interface.value !== undefined || lacksValue(instance, 'interface')) return [];
   const isUnicast = instance.unicastPeers.length > 0;
-  if (isUnicast && instance.sourceAddress.value) return unicastProblem(instance, release);
+  if (isUnicast && instance.sourceAddress.value) return unicastProblem(instance, release, isAssumed);
   const given = lastLine(instance, 'interface');
   const detail = alwaysNeedsInterface(release)
     ? `Keepalived exits: in ${release} every instance needs one.`

@@ -26,9 +26,10 @@ export function understand(
   ast: ConfigurationAst,
   node: string,
   file: string,
-  release: Release = defaultRelease,
+  given?: Release,
   lacksFiles = false,
 ): Reported<NodeConfiguration> {
+  const release = given ?? defaultRelease;
   const words = wordsOfRelease(ast, release);
   const { ast: shown, secrets, passwords } = maskSecrets(words.value);
   const bound = bind(shown, release);
@@ -76,7 +77,8 @@ export function understand(
     passwords,
   };
   // What no process reads cannot be wrong in any other way.
-  const fatal = parentProblem(shown, instances, release) ?? fatalProblems(instances, globals, release);
+  const fatal =
+    parentProblem(shown, instances, release) ?? fatalProblems(instances, globals, release, !given);
   const said = [words.diagnostics, bound.diagnostics, withoutIdle(log.diagnostics, value)];
   const mistakes = [copiedInterfaces(bound.value), mistakesIn(ast, value, release)];
   const diagnostics = [...said, fatal, ...mistakes].flat();
