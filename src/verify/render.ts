@@ -25,6 +25,8 @@ function renderText(report: VerificationReport): string {
     pairsLeftOut > 0 &&
       `not simulated: ${inNumbers(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
     leftOut.length > 0 && `not compared, since their addresses are in other groups: ${leftOut.join(', ')}`,
+    report.notCompared &&
+      `not compared: what Keepalived leaves out today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
       `no node can have the addresses of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
     ...unannounced.map(inLines),

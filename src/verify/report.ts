@@ -37,6 +37,8 @@ export interface VerificationReport {
   readonly leftOut: readonly string[];
   /** Absent if there are none. */
   readonly neverStarted?: readonly string[];
+  /** Codes of messages by which Keepalived does otherwise today than its model. Absent if there are none. */
+  readonly notCompared?: readonly string[];
   readonly differences: readonly ReportedDifference[];
 }
 
@@ -57,6 +59,9 @@ export function reportOf(
     (a, b) => Number(a.announced) - Number(b.announced),
   );
   const agrees = reported.every(({ announced }) => announced);
+  const notCompared = ['KP158', 'KP213', 'KP215', 'KP222'].filter((code) =>
+    diagnostics.some((said) => said.code === code),
+  );
   const counts = {
     scenarios,
     pairsLeftOut,
@@ -65,6 +70,7 @@ export function reportOf(
     tools,
     leftOut,
     ...(neverStarted.length > 0 && { neverStarted }),
+    ...(notCompared.length > 0 && { notCompared }),
   };
   return { format: 'kp2pcm.verify/1', agrees, ...counts, differences: reported };
 }

@@ -64,6 +64,20 @@ describe('the report of a verification', () => {
     expect(text).toMatch(/announced \(KP382\): notify_fault of VI_1 stops Keepalived[\s\S]*not simulated/);
   });
 
+  it('names what Keepalived does otherwise today than it was simulated', () => {
+    const lb2 = configuration(100).replace(/auth_pass .*/, 'auth_pass other');
+    const { diagnostics } = translateNodes({ lb1: configuration(150), lb2 });
+    const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
+    const report = reportOf(equal, {
+      seed: 1,
+      pairsLeftOut: 0,
+      tools: { pcs: '0.11.5', Pacemaker: '2.1.5' },
+      diagnostics,
+    });
+    expect(validate(JSON.parse(renderVerification(report, 'json')))).toBe(true);
+    expect(renderVerification(report)).toMatch(/^not compared: .*\(KP213\)/m);
+  });
+
   it('does not say that a node without power keeps the addresses, though Pacemaker counts them there until it is fenced', async () => {
     const companion = companionOf(
       'fencing:\n  devices:\n    pdu: { agent: fence_apc_snmp, nodes: { n1: 1, n2: 2, n3: 3 }, parameters: { ip: 192.0.2.9 } }\n',
