@@ -57,6 +57,8 @@ export interface Diagnostic {
   readonly suggestion?: { readonly at: Span; readonly text: string };
   /** As of its finding, or of this message alone. */
   readonly isOfToday?: true;
+  /** Nobody has to act on it: the terminal of a translation does not show it. */
+  readonly isMinor?: true;
 }
 
 /** What every stage returns: a value, always, and what there is to say about it. */
@@ -70,6 +72,7 @@ export interface ReportDetails {
   readonly detail?: string | undefined;
   /** What the cluster does instead of today's failover; without it, the same. It makes any message one of today. */
   readonly after?: string | undefined;
+  readonly isMinor?: boolean;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
@@ -92,6 +95,7 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
     ...(help !== undefined && { help }),
     ...(suggestion?.text !== undefined && { suggestion: { at: suggestion.at, text: suggestion.text } }),
     ...(isOfToday && { isOfToday: true }),
+    ...(details.isMinor && { isMinor: true }),
   };
 }
 

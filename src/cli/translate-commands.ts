@@ -32,10 +32,14 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
   const former = directory === undefined ? undefined : formsIn(directory);
-  return withPlan(
+  const result = await withPlan(
     { ...session, ...(former && { former }) },
     directory === undefined ? print : check ? compareBundle : replaceBundle,
   );
+  // Programs get all, and so does whoever has asked that a message decide the exit code.
+  const { diagnostics: format = 'human', strict, failOn } = given.options;
+  if (format !== 'human' || strict || failOn) return result;
+  return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
 }
 
 function formsIn(directory: string) {

@@ -176,6 +176,7 @@ function masters({ name, members }: FailoverInstance): Diagnostic | undefined {
     return report(clusterFindings.severalMasters, {
       summary: `${name} is MASTER on ${nodesOf(all, ' and ')}`,
       detail: 'The state only says how a node starts; priorities decide.',
+      isMinor: true,
       ...settings(all, 'state', ({ state }) => state),
       help: 'write state MASTER only on the node with the highest priority, or BACKUP on all',
     });

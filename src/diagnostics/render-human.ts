@@ -108,7 +108,8 @@ function renderRest(rest: readonly Diagnostic[], { colours }: Drawing): string |
   if (!first) return [];
   const shown = rest.slice(0, listed[first.severity]);
   const lines = shown.map(
-    ({ at, summary }) => `${margin}${at ? `${placeName(at)}: ` : ''}${visibleLine(summary)}`,
+    ({ at, summary, help, suggestion }) =>
+      `${margin}${at ? `${placeName(at)}: ` : ''}${visibleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,
   );
   if (shown.length < rest.length) lines.push(`${margin}and ${rest.length - shown.length} more`);
   return [headLine(first, `${rest.length} more of this kind`, colours), ...lines].join('\n');

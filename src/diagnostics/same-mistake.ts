@@ -13,8 +13,10 @@ export function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[]
   });
 }
 
-/** Each error has to be corrected, and each suggestion is for one place: they stay as they are. */
+/** Each error has to be corrected: they stay as they are. */
 function wordsOf(diagnostic: Diagnostic): unknown {
   const { at, severity, suggestion, notes, ...words } = diagnostic;
-  return severity === 'error' || !at || suggestion || notes.length > 0 ? diagnostic : JSON.stringify(words);
+  return severity === 'error' || !at || notes.length > 0
+    ? diagnostic
+    : JSON.stringify([words, suggestion?.text]);
 }

@@ -20,6 +20,11 @@ it('what is wrong in the same way in many places is one message with all places'
   expect(text).toContain(`note: the same in ${[second, ...others.slice(0, 9)].join(', ')} and 2 more\n`);
 });
 
-it('lines with a suggestion keep a message each, since it is for one place', () => {
-  expect(shown(instances('prioritty 100')).match(/'prioritty'/g)).toHaveLength(ids.length);
+it('one typo in many places is one message', () => {
+  expect(shown(instances('prioritty 100')).match(/'prioritty'/g)).toHaveLength(1);
+});
+
+it('a message that is folded to one line keeps the right name', () => {
+  const lines = ['colour blue', 'shape round', 'taste sweet', 'vrrp_version 3'];
+  expect(shown(vrrpInstance({ lines }))).toContain("'vrrp_version' in vrrp_instance; write 'version' here\n");
 });

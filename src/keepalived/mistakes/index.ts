@@ -49,6 +49,7 @@ function onlyMember(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | 
   return report(mistakeFindings.withoutEffect, {
     summary: `vrrp_sync_group ${group.name} has only one instance: ${only}`,
     detail: "Keepalived reports `this probably isn't what you want` and runs the group.",
+    isMinor: true,
     at: group.directive.directive.span,
     help: 'name the instances that must move together, or delete the group',
   });

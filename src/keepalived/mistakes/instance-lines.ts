@@ -140,6 +140,7 @@ function ownInterface({ directive, interface: own, trackInterfaces }: VrrpInstan
     detail: isOff
       ? 'Keepalived reports the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
       : `Keepalived reports the entry and ignores it: it tracks the interface anyway${hasWeight ? ', and without a weight: when the link is down the instance is in FAULT' : ''}.`,
+    isMinor: !isOff && !hasWeight,
     at: entry.directive.span,
     help: isOff ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',
   });

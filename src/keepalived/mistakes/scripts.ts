@@ -67,6 +67,7 @@ function scriptSecurity(
   return report(mistakeFindings.scriptSecurity, {
     summary: 'scripts run without enable_script_security',
     detail: 'Keepalived logs a SECURITY VIOLATION and runs them, even if non-root users can write to them.',
+    isMinor: true,
     at: first.directive.span,
     help: 'make sure that only root can write to the scripts and their directories; they run as before, many of them as root',
   });

@@ -112,6 +112,7 @@ function ofOtherReleases(
     summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
     detail: name === undefined ? fateOfUnknown(release) : fateOfMisnamed(keywords, release),
     after: afterLoss(word.value),
+    isMinor: isGone && name === undefined && !directive.block,
     at: word.span,
     help: [...remedy, ...(other ? [other] : [])].join(', or '),
     suggestion: { at: word.span, text: name },
