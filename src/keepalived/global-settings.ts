@@ -122,8 +122,10 @@ function userOf(
 ): { readonly user?: ScriptUser } {
   if (user !== undefined) return { user: group === undefined ? { user } : { user, group } };
   const before = globals.children.slice(0, globals.children.indexOf(line));
-  const last = childrenNamed({ children: before }, 'script_user').at(-1);
-  return last ? { user: readUser(last).value } : {};
+  const last = childrenNamed({ children: before }, 'script_user')
+    .map(readUser)
+    .findLast((read) => 'value' in read);
+  return last ? { user: last.value } : {};
 }
 
 function readScript(globals: BlockContent, keyword: string, log: ReadingLog) {

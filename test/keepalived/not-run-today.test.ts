@@ -113,3 +113,14 @@ it('counts the scripts of checkers, which nothing changes', () => {
   expect(found?.summary).toContain('2 scripts');
   expect(found?.detail).toContain('the checkers do the same');
 });
+
+// keepalived -t of 2.2.7: "No script username specified", and then it looks for keepalived_script.
+it('script_user without a name is ignored', () => {
+  const globals = 'global_defs {\nenable_script_security\nscript_user\n}\n';
+  const { value, codes, diagnostics } = understandText(
+    globals + script + vrrpInstance({ lines: tracks('track_script') }),
+    '2.2.7',
+  );
+  expect([value.scripts[0]?.user, codes]).toEqual([{ user: 'keepalived_script' }, ['KP107', 'KP158']]);
+  expect(diagnostics.at(-1)?.detail).toContain('each that is still a script');
+});

@@ -150,9 +150,7 @@ function readMiscCheck(block: BoundDirective, { defaults, scriptUser, log }: Che
     timeoutMs: log.last(block, 'misc_timeout', 0, readLenientWhole).value * 1000,
     /** The exit code sets the weight. */
     dynamic: log.flag(block, 'misc_dynamic') !== undefined,
-    user: log.last(block, 'user', scriptUser, (bound) =>
-      argumentsOf(bound).length === 0 ? { problem: 'it names no user' } : readUser(bound),
-    ).value,
+    user: log.last(block, 'user', scriptUser, readUser).value,
   };
 }
 

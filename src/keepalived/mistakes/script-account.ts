@@ -25,7 +25,7 @@ export function scriptAccount(
   if (!first) return [];
   const after =
     moving.length > 0
-      ? 'After the migration they run as this account too, and migrate.sh changes nothing while a node lacks it.'
+      ? 'After the migration each that is still a script runs as this account too, and then migrate.sh changes nothing while a node lacks it.'
       : 'After the migration the checkers do the same.';
   return report(keepalivedFindings.notRunToday, {
     summary: `Keepalived runs ${scripts.length === 1 ? 'this script' : `${scripts.length} scripts`} only if the account ${account} exists`,

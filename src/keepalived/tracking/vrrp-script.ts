@@ -80,8 +80,9 @@ const readCount = (bound: BoundDirective) => readLenientWhole(bound, 1);
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
 
 /** `USER [GROUP]`; releases after 2.4.3 also take `USER :GROUP`. */
-export function readUser(bound: BoundDirective): { value: ScriptUser } {
-  const [user = '', word] = argumentsOf(bound);
+export function readUser(bound: BoundDirective): Reading<ScriptUser> {
+  const [user, word] = argumentsOf(bound);
+  if (user === undefined) return { problem: 'it names no user' };
   const group = word?.replace(/^:/, '');
   return { value: group === undefined ? { user } : { user, group } };
 }

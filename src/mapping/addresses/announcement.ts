@@ -72,8 +72,8 @@ function secondBursts(
 }
 
 function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, wayOut: string): RuleFate[] {
-  const times = repeat.value === 1 ? 'once' : `${repeat.value} times`;
-  const burst = `Its agent announces an address ${times} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
+  const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
+  const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
   // vrrp_min_garp sets several numbers; it is handled separately.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
   if (refreshSeconds.value === 0)
@@ -81,6 +81,6 @@ function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, w
       ...fatesOf([repeat.from], 'equivalent', burst),
       ...fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.'),
     ];
-  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${refreshRepeat.value} times (arp_count_refresh).`;
+  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
   return [...fatesOf([repeat.from], 'equivalent', burst), ...fatesOf(lines, 'approximate', again, wayOut)];
 }
