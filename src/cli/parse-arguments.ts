@@ -60,8 +60,9 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
     describe(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
-      const { keepalived, ...options } = command.optsWithGlobals<Options>();
-      invocation = { command: name, words, options: { ...options, ...(keepalived && { keepalived }) } };
+      const options = command.optsWithGlobals<{ -readonly [Name in keyof Options]: Options[Name] }>();
+      if (!options.keepalived) delete options.keepalived;
+      invocation = { command: name, words, options };
     });
   }
   program

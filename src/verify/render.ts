@@ -5,7 +5,7 @@ export const verifyFormats = ['text', 'json', 'junit'] as const;
 
 /** The report of a verification in the wanted format, by default as text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  if (format === 'json') return visibleJson(report);
+  if (format === 'json') return visibleJson({ ...report, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
 }
 

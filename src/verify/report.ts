@@ -37,7 +37,7 @@ export interface VerificationReport {
   readonly leftOut: readonly string[];
   /** Absent if there are none. */
   readonly neverStarted?: readonly string[];
-  /** Codes of messages by which Keepalived does otherwise today than its model. Absent if there are none. */
+  /** Codes of messages by which Keepalived does otherwise today than its model, if any; only the text has them. */
   readonly notCompared?: readonly string[];
   readonly differences: readonly ReportedDifference[];
 }
