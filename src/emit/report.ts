@@ -54,7 +54,6 @@ function reportView(plan: Plan) {
   const notifyScripts = reportNotifyScripts(plan);
   const drawing = drawCluster(plan);
   const isToldThere = (fate: Fate) => notifyScripts.length > 0 && isOfNotifyScript(fate);
-  const shape = clusterShape(plan);
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
@@ -66,7 +65,7 @@ function reportView(plan: Plan) {
     ...reportBefore(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /** A sentence; empty where the layout has no name. */
-    shape: shape !== '' && plan.faults ? `${shape} That is the plan; for today see "To decide".` : shape,
+    shape: clusterShape(plan).replace(/(?=[:;] )/, ' after the migration'),
     drawing,
     signs: signsIn(drawing),
     scores: scoresInWords(plan),
@@ -134,7 +133,7 @@ function decisions(plan: Plan) {
   const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
     summary,
     detail,
-    help,
+    help: help.replace(/^did you mean (.*)\?$/, 'probably write $1'),
     places: filesInWords(from),
   }));
   const isNone =

@@ -71,7 +71,7 @@ it.each([
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/After the migration .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
-  expect(plan && emitReport(plan).text).toContain('is standby. That is the plan');
+  expect(plan && emitReport(plan).text).toContain('Active/passive after the migration: lb1');
 });
 
 it.each([
