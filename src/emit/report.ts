@@ -65,7 +65,7 @@ function reportView(plan: Plan) {
     ...reportBefore(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /** A sentence; empty where the layout has no name. */
-    shape: clusterShape(plan),
+    shape: clusterShape(plan).replace(/(?=[:;] )/, ' after the migration'),
     drawing,
     signs: signsIn(drawing),
     scores: scoresInWords(plan),
@@ -133,7 +133,7 @@ function decisions(plan: Plan) {
   const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
     summary,
     detail,
-    help,
+    help: help.replace(/^did you mean (.*)\?$/, 'probably write $1'),
     places: filesInWords(from),
   }));
   const isNone =

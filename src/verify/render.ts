@@ -5,7 +5,7 @@ export const verifyFormats = ['text', 'json', 'junit'] as const;
 
 /** The report of a verification in the wanted format, by default as text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  if (format === 'json') return visibleJson(report);
+  if (format === 'json') return visibleJson({ ...report, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
 }
 
@@ -25,6 +25,8 @@ function renderText(report: VerificationReport): string {
     pairsLeftOut > 0 &&
       `not simulated: ${inNumbers(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
     leftOut.length > 0 && `not compared, since their addresses are in other groups: ${leftOut.join(', ')}`,
+    report.notCompared &&
+      `not compared: what Keepalived leaves out today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
       `no node can have the addresses of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
     ...unannounced.map(inLines),
