@@ -15,7 +15,42 @@ start_checkers() {
 
 node_start_checker() { # CHECKER-UNIT
   systemctl daemon-reload
-  systemctl enable --now "$1"
+  systemctl enable "$1"
+  node_spare_failed_servers systemctl start "$1"
+}
+
+# A Keepalived that starts takes every real server for good until its checks have failed. What it adds at once to a service
+# that has others was out of it, and gets the weight 0; the checker removes it soon. If it has recovered just then, a timer
+# gives it its weight after five minutes.
+node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
+  local known new spared='' pid patience=100
+  if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
+  "$@" &
+  pid=$!
+  while ((patience > 0)); do
+    kill -0 "$pid" 2>/dev/null || patience=$((patience - 1))
+    new=$(ipvsadm --save -n | awk '
+      $1 != "-a" || !match($0, / -r [^ ]+/) { next }
+      { service = substr($0, 1, RSTART); server = substr($0, 1, RSTART + RLENGTH) }
+      FILENAME != "-" { had[server]; if (/ -w [1-9]/) serves[service] }
+      service in serves && !(server in had)' <(echo "$known$spared") -) || true
+    if [[ -z $new ]]; then sleep 0.005 && continue; fi
+    sed -E 's/^-a/-e/; s/ -w [0-9]+/ -w 0/' <<<"$new" | ipvsadm --restore || true
+    spared+=$'\n'$new
+  done
+  if [[ -n $spared ]]; then
+    { declare -f node_give_weights && echo "node_give_weights ${spared@Q}"; } >/run/kp2pcm.weights
+    systemd-run --quiet --on-active=5min bash /run/kp2pcm.weights || true
+  fi
+  wait "$pid"
+}
+
+# To those that still have none.
+node_give_weights() { # LINES-OF-IPVSADM
+  local line
+  while read -r line; do
+    if [[ -n $line && $(ipvsadm --save -n) == *"${line%% -w *} -w 0"* ]]; then ipvsadm --restore <<<"-e${line#-a}"; fi
+  done <<<"$1"
 }
 
 # Without the checker a failed server continues to get connections.

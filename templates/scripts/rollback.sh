@@ -86,7 +86,8 @@ node_check_keepalived() { # UNIT BACKUP ADDRESS...
 node_start_at_go() { # UNIT
   echo ready
   read -r _
-  systemctl start "$1"
+  # The function is there in plans that balance load.
+  $(compgen -A function node_spare_failed_servers) systemctl start "$1"
 }
 
 # Together, since nodes that back each other up consider each other failed after some seconds without an advert: one
