@@ -53,6 +53,7 @@ describe.skipIf(
     const { stdout, stderr } = spawnSync(harnessFile('in-kernel.sh'), ['bash', join(folder, 'script')], {
       encoding: 'utf8',
       timeout: 240_000,
+      env: { ...process.env, KP2PCM_SLOWER: '20' },
     });
     expect(stdout.split('\n').slice(1, -1), stderr).toEqual([
       'before: 127.0.0.11:80=3',

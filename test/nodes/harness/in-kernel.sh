@@ -46,12 +46,16 @@ END
   return "$(<"$work/status")"
 }
 
-# shellcheck disable=SC2016 # for both sides
-starts='began=${EPOCHREALTIME/./}; for _ in {1..50}; do /bin/true; done; echo $((${EPOCHREALTIME/./} - began))'
-run_in_kernel 1 "$starts"
-# Twice, since the tests are made for two processors; at least what it is on a quiet machine, where outside is not disturbed.
-slower=$((2 * $(<"$work/said") / $(bash -c "$starts")))
-slower=$((slower < 20 ? 20 : slower))
+# How much longer it takes to start programs; twice that, since the tests are made for two processors. A busy machine can
+# make it seem less than it is.
+slower=${KP2PCM_SLOWER:-}
+if [[ -z $slower ]]; then
+  # shellcheck disable=SC2016 # for both sides
+  starts='began=${EPOCHREALTIME/./}; for _ in {1..50}; do /bin/true; done; echo $((${EPOCHREALTIME/./} - began))'
+  run_in_kernel 1 "$starts"
+  slower=$((2 * $(<"$work/said") / $(bash -c "$starts")))
+  slower=$((slower < 20 ? 20 : slower))
+fi
 echo "In a user-mode kernel. While it works, its clock is $slower times slower."
 : >"$work/said"
 tail -f -s 0.1 "$work/said" &
