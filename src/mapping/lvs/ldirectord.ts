@@ -4,6 +4,7 @@ import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/
 import { cloneOf, onlyOn, primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { type Contribution, fatesOf, originOf, type Rule, type RuleFate } from '../rule.ts';
+import { runsWith } from '../services/service-resources.ts';
 import { checkScriptPath, quorumScriptPath } from './ldirectord/command-scripts.ts';
 import { ldirectordFilePath, ldirectordFiles } from './ldirectord/ldirectord-file.ts';
 import type { Loss } from './ldirectord/losses.ts';
@@ -15,7 +16,7 @@ export const ldirectord: Rule = {
   name,
   sentence:
     'with --lvs ldirectord a virtual_server becomes a section of ldirectord.cf, and ldirectord a clone',
-  apply({ cluster, options, ids }) {
+  apply({ cluster, options, groups, ids }) {
     const serving = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     if (options.lvs !== 'ldirectord' || serving.length === 0) return {};
     const agent = primitive({
@@ -41,7 +42,12 @@ export const ldirectord: Rule = {
     const constraints = onlyOn(clone.id, nodes, cluster, (node) =>
       originOf(name, 'exact', `no file of ${node} has a virtual_server`, []),
     );
-    return [{ resources: [agent, clone], constraints }, ...serving.map(onNode)];
+    // A node that returns gets the addresses only when it balances; where it cannot, it gets them all the same.
+    const orders = groups.flatMap((group) => {
+      const origin = originOf(name, 'equivalent', '', []);
+      return runsWith({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group).orders;
+    });
+    return [{ resources: [agent, clone], constraints, orders }, ...serving.map(onNode)];
   },
 };
 

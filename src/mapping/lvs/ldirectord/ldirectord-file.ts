@@ -33,10 +33,15 @@ export function ldirectordFiles(servers: readonly VirtualServer[], directives: r
   };
 }
 
-/** A process for each service, so that each has its own interval, and none waits for the servers of another. */
+/**
+ * A process for each service, so that each has its own interval, and none waits for the servers of another. A node on standby
+ * keeps its services, which the connections need when it returns; and a start does not add a failed server for a moment.
+ */
 const head = `# The services that Keepalived balanced, written by kp2pcm.
 fork=yes
-autoreload=no`;
+autoreload=no
+cleanstop=no
+readdquiescent=yes`;
 
 /** What a virtual section, and the file's head, need to send mail as Keepalived did; nothing where it sent none. */
 function mailSettings(directives: readonly BoundDirective[]) {
