@@ -1,12 +1,12 @@
 # Notify scripts: their agent continues from the state that is there.
-after_stop+=' adopt_states'
+hooks[after_stop]+=' adopt_states'
 
 adopt_states() {
   local id node owner state
   local -A states=()
   for id in "${planned_ids[@]}"; do
-    owner=${owner_of[${group_of[$id]:-none}]:-}
-    if [[ ${agent_of[$id]:-} != ocf:kp2pcm:notify || -z $owner || " $earlier " == *" $id "* ]]; then continue; fi
+    owner=${owner_of[${plan["group $id"]:-none}]:-}
+    if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner || " $earlier " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP
       if [[ $node == "$owner" ]]; then state=MASTER; fi

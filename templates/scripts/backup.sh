@@ -11,7 +11,7 @@ main() {
   parse_options "$@"
   open_work_directory backup
   find_this_node
-  reachable_nodes=("${nodes[@]}")
+  assume_reachable "${nodes[@]}"
   if [[ $dry_run == no ]]; then find_notes && take_notes; fi
   step_backup
 }

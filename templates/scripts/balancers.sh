@@ -1,16 +1,16 @@
-# Nodes that balance services with IPVS (`balancers` of the page above): who keeps the services once Keepalived has
+# Nodes that balance services with IPVS (`balances` of the page above): who keeps the services once Keepalived has
 # stopped?
 
 # Keepalived without VRRP, unless ldirectord does it.
 CHECKER_UNIT=keepalived-checker.service
 
 # Once Keepalived is stopped: the start of the checker would stop it.
-when_managed+=' start_checkers'
+hooks[when_managed]+=' start_checkers'
 
 start_checkers() {
   local node
-  if [[ $balanced_by != keepalived ]]; then return 0; fi
-  for node in "${balancers[@]}"; do run on "$node" node_start_checker "$CHECKER_UNIT"; done
+  if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
+  for node in ${plan[balancers]}; do run on "$node" node_start_checker "$CHECKER_UNIT"; done
 }
 
 node_start_checker() { # CHECKER-UNIT
@@ -19,12 +19,12 @@ node_start_checker() { # CHECKER-UNIT
 }
 
 # Without the checker a failed server continues to get connections.
-more_checks+=' check_checkers'
+hooks[more_checks]+=' check_checkers'
 
 check_checkers() {
   local node state
-  if [[ $balanced_by != keepalived ]]; then return 0; fi
-  for node in "${balancers[@]}"; do
+  if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
+  for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
     state=$(on "$node" systemctl show --property=ActiveState,UnitFileState "$CHECKER_UNIT" | sort | tr '\n' ' ')
     case $state in
@@ -35,13 +35,13 @@ check_checkers() {
   done
 }
 
-before_return+=' end_balancers'
+hooks[before_return]+=' end_balancers'
 
 end_balancers() {
   local node
-  for node in "${balancers[@]}"; do
+  for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
-    if [[ $balanced_by == keepalived ]]; then
+    if [[ ${plan[balanced_by]} == keepalived ]]; then
       run on "$node" node_remove_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
         /etc/keepalived/keepalived-checker.conf
     else

@@ -1,7 +1,7 @@
 # The day after: the cluster has an earlier plan, and only what this one changes is given to it.
 
 # `yes` if Pacemaker has the addresses by another plan, or has had them by this one.
-changing=no unit_state=active on_file=run
+changing=no
 # Nodes of that plan that this one has not, with a space after each; the file that the plan is in; resources that
 # Pacemaker must forget, and not stop; and their units.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
@@ -9,8 +9,8 @@ leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 find_earlier_plan() {
   local own=$WORK_DIR
   find_notes
-  if [[ -z $notes_directory || -z $this_node ]]; then return 0; fi
-  if [[ $dry_run == yes ]]; then WORK_DIR=$scratch/notes; fi
+  if [[ -z ${newest[directory]} || -z $this_node ]]; then return 0; fi
+  if [[ $dry_run == yes ]]; then work_in "$scratch/notes"; fi
   take_notes
   look
   # 0.1.0 wrote it again at each run, with the plan in it. Its own cluster had nothing else.
@@ -21,17 +21,12 @@ find_earlier_plan() {
   if [[ -e $WORK_DIR/base.xml ]]; then mv "$WORK_DIR"/{base,before}.xml; fi
   find_earlier_elements
   if ! has_earlier_plan || is_cutover_under_way; then
-    WORK_DIR=$own
+    work_in "$own"
   elif in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
     die "The cluster is in maintenance mode, and not by this script. End that first."
   else
-    changing=yes unit_state=inactive on_file=env
+    changing=yes
   fi
-}
-
-has_earlier_plan() {
-  cibadmin --query --scope resources 2>/dev/null | node_list_resources |
-    grep -qxFf <(printf '%s\n' "${earlier_resources[@]:--}")
 }
 
 # Keepalived still has the addresses, or this plan's own cutover has begun and is not finished.
@@ -53,12 +48,12 @@ show_change() {
   # What this plan makes of the configuration that the earlier one began with.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
-  look_at_cluster "$WORK_DIR/before.xml"
+  look_at_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
   make_configuration
   compare_with_cluster
   say "What changes in the plan:"
   for node in $leaving_nodes; do say "  $node leaves the cluster"; done
-  for node in $missing_nodes; do say "  $node joins the cluster"; done
+  for node in ${cluster[missing]}; do say "  $node joins the cluster"; done
   # Releases before 0.2.0 have left no script.
   if [[ -e $WORK_DIR/scripts/rollback.sh ]]; then
     { diff -U 0 <(plan_of "$WORK_DIR/scripts/rollback.sh") <(plan_of "$0") || true; } | sed -n 's/^[-+] /&/p'
@@ -90,23 +85,22 @@ compare_with_cluster() {
       units) left_units=$text ;;
       group)
         read -r group address <<<"$text"
-        id=${resource_of["$address $this_node"]:-none}
+        id=${plan["resource $address $this_node"]:-none}
         node=${holders[$id]:-}
         # Since a run was interrupted it still is where it was, too.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
         # Where several become one, it starts where it is to be in the end.
-        if [[ -z ${place[$group]:-} || -z ${stays[$group]:-} && $node == "$(best_of "$group")" ]]; then
+        if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(best_of "$group")" ]]; then
           place[$group]=$node
-          owner_of[$group]=$node
+          set_owner "$group" "$node"
         fi
         ;;
     esac
   done <"$scratch/said"
   for file in "$scratch"/{first,next}.xml; do
     if declare -F put_in_secrets >/dev/null; then put_in_secrets "$file" "$file"; fi
-    is_valid --xml-file "$file" ||
-      die "Pacemaker refuses the changed configuration. The cluster is as it was."$'\n'"$said"
+    die_unless_valid "$file" "Pacemaker refuses the changed configuration. The cluster is as it was."
   done
   dry_run=no CIB_file=$scratch/first.xml pin_groups "${moving_groups[@]}" >/dev/null
 }
@@ -115,11 +109,11 @@ compare_with_cluster() {
 # change.
 tell_addresses() {
   local resource id now later why cost stay='' actions node joining=()
-  for node in $missing_nodes; do joining+=(--node-up "$node"); done
+  for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
   # A node that joins soon has the results of its checks.
-  for node in $missing_nodes; do
-    for id in "${watched[@]}"; do
+  for node in ${cluster[missing]}; do
+    for id in ${plan[watched]}; do
       if [[ $id == kp_* ]]; then
         CIB_file=$scratch/after.xml crm_attribute --node "$node" --name "$id" --update 0 --lifetime reboot || true
       fi
@@ -134,23 +128,23 @@ tell_addresses() {
     later=${pacemaker["runs $id"]:-}
     why=$(sed -nE "s/^ *\* [A-Z][a-z]+ +$id .*( due to .*)/\1/p" <<<"$actions")
     if [[ -z $now$later ]]; then
-      if [[ -n ${planned_on["$resource $this_node"]:-} ]]; then say "  ${address_of[$resource]} stays on no node"; fi
-    elif [[ -z ${planned_on["$resource $this_node"]:-} ]]; then
-      say "  ${address_of[$resource]} is removed from $now"
+      if [[ -n ${plan["place $resource $this_node"]:-} ]]; then say "  ${plan["address $resource"]} stays on no node"; fi
+    elif [[ -z ${plan["place $resource $this_node"]:-} ]]; then
+      say "  ${plan["address $resource"]} is removed from $now"
     elif [[ -z $later ]]; then
-      problem "${address_of[$resource]} is on $now, and would be on no node$why."
+      problem "${plan["address $resource"]} is on $now, and would be on no node$why."
     elif [[ -z $now ]]; then
-      say "  ${address_of[$resource]} is added on $later"
+      say "  ${plan["address $resource"]} is added on $later"
     elif [[ $now != "$later" ]]; then
       cost=', and is away for a moment'
       if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without a break'; fi
-      say "  ${address_of[$resource]} moves from $now to $later$cost$why"
+      say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
     elif [[ -n $(misplaced "$resource" "$now") ]]; then
-      say "  ${address_of[$resource]} on $now becomes ${planned_on["$resource $now"]}, and is away for a moment"
+      say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, and is away for a moment"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then
-      say "  ${address_of[$resource]} starts again on $now, and is away for a moment$why"
+      say "  ${plan["address $resource"]} starts again on $now, and is away for a moment$why"
     else
-      stay+=" ${address_of[$resource]}"
+      stay+=" ${plan["address $resource"]}"
     fi
   done
   if [[ -n $stay ]]; then say "  where they are, without a break:$stay"; fi

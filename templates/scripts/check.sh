@@ -31,10 +31,10 @@ drill_node() { # NODE
   trap '' PIPE
   run pcs node standby "$1"
   settle
-  run_all "$place_checks"
+  run_all "${hooks[place_checks]}"
   for group in "${moving_groups[@]}"; do
-    if [[ $running != *" ${members[$group]%%[ /]*} "* ]]; then continue; fi
-    place=${holders[${members[$group]%% *}]:-no node}
+    if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
+    place=${holders[${plan["members $group"]%% *}]:-no node}
     went_to[$group]=$place
     judge "$group has left $1" "$1 is on standby, and $group is on $place" test "$place" != "$1"
   done
@@ -42,12 +42,12 @@ drill_node() { # NODE
   settle
   read_cluster "$this_node"
   for group in "${!went_to[@]}"; do
-    first=${members[$group]%%[ /]*}
+    first=${plan["members $group"]%%[ /]*}
     wanted=$1
-    if [[ -n ${stays[$group]:-} ]]; then wanted=${went_to[$group]}; fi
-    if [[ -n ${delay_of[$group]:-} && $(best_of "$group") == "$1" ]]; then
-      say "$1 takes $group back after up to ${delay_of[$group]} s (preempt_delay)."
-      for ((left = delay_of[$group] + 30; left > 0; left -= 2)); do
+    if [[ -n ${plan["stays $group"]:-} ]]; then wanted=${went_to[$group]}; fi
+    if [[ -n ${plan["delay $group"]:-} && $(best_of "$group") == "$1" ]]; then
+      say "$1 takes $group back after up to ${plan["delay $group"]} s (preempt_delay)."
+      for ((left = ${plan["delay $group"]} + 30; left > 0; left -= 2)); do
         read_cluster "$this_node"
         if [[ ${pacemaker["runs $first"]:-} == "$1" ]]; then break; fi
         sleep 2
@@ -58,22 +58,21 @@ drill_node() { # NODE
     judge "$text, as it should be" "$text, and should be on $wanted" test "$place" = "$wanted"
   done
   settle
-  run_all "$place_checks"
+  run_all "${hooks[place_checks]}"
 }
 
 # OK 0, WARNING 1, CRITICAL 2, UNKNOWN 3: an address that is not where it should be is critical, all else a warning.
 brief() {
-  local check
-  problems=0
+  local check problems=0
   # One by one: the first asks no Pacemaker, which may be down.
-  for check in $place_checks; do
+  for check in ${hooks[place_checks]}; do
     "$check"
     if ((problems == 0)); then continue; fi
     echo "CRITICAL - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
     trap - EXIT
     exit 2
   done
-  patience=0 run_all "check_watched $more_checks"
+  patience=0 run_all "check_watched ${hooks[more_checks]}"
   if ((${#faults[@]} > 0)); then
     echo "WARNING - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
     trap - EXIT
@@ -92,7 +91,7 @@ main() {
   read_plan
   if [[ ${option[brief]:-} == yes ]]; then
     say() { :; }
-    KP_SSH=${KP_SSH/ConnectTimeout=10/ConnectTimeout=1}
+    local KP_SSH=${KP_SSH/ConnectTimeout=10/ConnectTimeout=1}
   else
     open_work_directory check
   fi
@@ -104,7 +103,7 @@ main() {
     brief
     return 0
   fi
-  run_all "$place_checks check_watched $more_checks"
+  run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "No failover test while a check fails."; fi
     check_no_other_run

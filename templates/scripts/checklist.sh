@@ -1,6 +1,5 @@
-# What is checked also while a node is on standby, and what else. Other parts add to both.
-place_checks='check_addresses check_groups'
-more_checks='check_cluster check_boot check_fencing'
+hooks[place_checks]='check_addresses check_groups'
+hooks[more_checks]='check_cluster check_boot check_fencing'
 
 # Only what is wrong is said.
 quiet=no
@@ -11,7 +10,7 @@ ok() {
 }
 
 bad() {
-  problems=$((problems + 1))
+  count_problem
   faults+=("$*")
   say "NOT OK  $*"
 }
@@ -26,14 +25,14 @@ check_addresses() {
   for resource in "${resources[@]}"; do
     fault=$(fault_of "$resource" "${holders[$resource]:-}")
     if [[ $fault == *' is on no node' ]]; then fault+=$(failing_everywhere "$resource"); fi
-    judge "${address_of[$resource]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
+    judge "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
-      bad "${address_of[$resource]} has a placeholder on lo of ${placeholders[$resource]}"
+      bad "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
     fi
   done
   for resource in "${former[@]}"; do
     for node in ${holders[$resource]:-}; do
-      place=${seen_as["$resource $node"]}
+      place=${says["$node has $resource"]}
       bad "$resource is of an earlier plan, and still on $node: ip addr del $resource/${place#*/} dev ${place%/*}"
     done
   done
@@ -43,12 +42,12 @@ check_addresses() {
 failing_everywhere() { # RESOURCE
   local item node
   if ((${#pacemaker[@]} == 0)); then return 0; fi
-  for item in "${watched[@]}"; do
-    if [[ ${needed[$item]} != *" ${group_of[$1]:-} "* ]]; then continue; fi
+  for item in ${plan[watched]}; do
+    if [[ ${plan["needed $item"]} != *" ${plan["group $1"]:-} "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       if [[ $(state_on "$item" "$node") != bad ]]; then continue 2; fi
     done
-    printf ', since %s is good on none' "${tracker_of[$item]}"
+    printf ', since %s is good on none' "${plan["tracker $item"]}"
   done
 }
 
@@ -56,7 +55,7 @@ check_groups() {
   local group resource holding best place
   read_cluster "$this_node"
   for group in "${moving_groups[@]}"; do
-    for resource in ${members[$group]}; do
+    for resource in ${plan["members $group"]}; do
       holding=${holders[$resource]:-}
       if [[ -z $holding || ${pacemaker["runs ${resource%%/*}"]:-} != "$holding" ]]; then
         bad "$group: Pacemaker does not run $resource on ${holding:-any node}"
@@ -69,7 +68,7 @@ check_groups() {
     fi
     ok "$group runs on $holding, $place"
     for resource in ${pacemaker["parts $group"]:-}; do
-      if [[ -n ${address_of[$resource]:-} ]]; then continue; fi
+      if [[ -n ${plan["address $resource"]:-} ]]; then continue; fi
       place=${pacemaker["runs $resource"]:-no node}
       judge "$resource runs there too" "$resource of $group runs on $place, and not where the group does" \
         test "$place" = "$holding"
@@ -81,7 +80,7 @@ state_on() { # ATTRIBUTE-OR-SERVICE NODE
   local value=${pacemaker["attribute $2 $1"]:-}
   if [[ " ${pacemaker["runs $1"]:-} " == *" $2 "* ]]; then value=runs; fi
   case $value in
-    "${bad_value[$1]}") echo bad ;;
+    "${plan["bad $1"]}") echo bad ;;
     '') echo 'not known' ;;
     # Keepalived ignores it too.
     absent) echo 'not tracked, since its command is not there or its user is not,' ;;
@@ -92,12 +91,12 @@ state_on() { # ATTRIBUTE-OR-SERVICE NODE
 # Each check on each node. One that passes nowhere leaves the addresses no node, or soon will.
 check_watched() {
   local item name node state able places patience=${patience:-10}
-  for item in "${watched[@]}"; do
-    name=${tracker_of[$item]}
+  for item in ${plan[watched]}; do
+    name=${plan["tracker $item"]}
     able=
     places=
     for node in "${nodes[@]}"; do
-      if [[ -n ${avoided["$name-clone $node"]:-} ]]; then continue; fi
+      if [[ -n ${plan["avoids $name-clone $node"]:-} ]]; then continue; fi
       places+="$node "
       state=$(state_on "$item" "$node")
       # An agent that has just started needs a moment.
@@ -111,7 +110,7 @@ check_watched() {
     done
     if [[ -z $able ]]; then
       bad "$name is good on no node: see what it looks at (pcs resource config $name)"
-    elif [[ -n ${needed[$item]} && $places == *' '?* && $able != *' '?* ]]; then
+    elif [[ -n ${plan["needed $item"]} && $places == *' '?* && $able != *' '?* ]]; then
       bad "$name is good on ${able% } alone: if that node fails, the addresses have nowhere to go"
     fi
   done
@@ -163,14 +162,14 @@ check_constraints() {
   while IFS='|' read -r id resource node score end; do
     if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
     text="holds $resource, or keeps it off a node ($id)"
-    planned=${score_of["$resource $node"]:-}
+    planned=${plan["score $resource $node"]:-}
     if [[ $id == cli-* && -n $node ]]; then
       bad "a move by hand still $text: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
       if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
       say "note    ${end:+until $end }a move by hand $text: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
-      if [[ -n ${avoided["$resource $node"]:-} ]]; then continue; fi
+      if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
       # pcs has put it in the place of the plan's score.
       say "note    a constraint that is not from the plan $text:" \
         "pcs constraint delete $id${planned:+; pcs constraint location $resource prefers $node=$planned}"

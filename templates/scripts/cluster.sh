@@ -1,75 +1,75 @@
 # Step 4, cluster: makes one, or keeps the one that is there.
 
-# `none`; `there`, with all nodes; `partial`, with some, while the others have none; or `foreign`.
-cluster_state=
-cluster_text=
-# Each with a space after it: those in a cluster, those without one, and those whose cluster may be destroyed.
-inside_nodes='' missing_nodes='' spare_nodes=''
+# state: `none`; `there`, with all nodes; `partial`, with some, while the others have none; or `foreign`. text: the same
+# as a sentence. Nodes, each with a space after it: inside a cluster, missing one, and spare: theirs may be destroyed.
+declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
+
+assume_no_cluster() { cluster[state]=none; }
 
 # One that has resources is neither Debian's nor unfinished.
 find_cluster() {
   local node name
   look
-  inside_nodes='' missing_nodes='' spare_nodes=''
+  cluster[inside]='' cluster[missing]='' cluster[spare]=''
   for node in "${reachable_nodes[@]}"; do
     name=${says["$node cluster"]:-}
     # Debian's packages start it when they are installed.
     if [[ "$name ${says["$node member"]:-} ${says["$node address"]:-}" == 'debian node1 127.0.0.1' &&
       -z ${says["$node resource"]:-} ]]; then
-      spare_nodes+="$node "
+      cluster[spare]+="$node "
       name=
     fi
-    if [[ -z $name ]]; then missing_nodes+="$node "; else inside_nodes+="$node "; fi
+    if [[ -z $name ]]; then cluster[missing]+="$node "; else cluster[inside]+="$node "; fi
   done
-  name=${says["${inside_nodes%% *} cluster"]:-}
-  if [[ -z $inside_nodes ]]; then
-    cluster_state=none
-    cluster_text="There is no cluster yet: the step cluster makes $CLUSTER_NAME."
+  name=${says["${cluster[inside]%% *} cluster"]:-}
+  if [[ -z ${cluster[inside]} ]]; then
+    cluster[state]=none
+    cluster[text]="There is no cluster yet: the step cluster makes $CLUSTER_NAME."
   elif ! is_one_cluster "$name"; then
-    cluster_state=foreign
-    cluster_text="The nodes belong to different clusters, or to $name and one has lost its corosync.conf: no cluster is"
-    cluster_text+=" ever destroyed here. If a new machine has the name of an old one, let the others forget that:"
-    cluster_text+=" pcs cluster node remove NODE --skip-offline --force. Then start this script again, which adds it."
+    cluster[state]=foreign
+    cluster[text]="The nodes belong to different clusters, or to $name and one has lost its corosync.conf: no cluster"
+    cluster[text]+=" is ever destroyed here. If a new machine has the name of an old one, let the others forget that:"
+    cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then start this script again, which adds it."
     if [[ -e $WORK_DIR/making-cluster && " ${!says[*]} " != *' resource '* ]] && made_here; then
-      cluster_state=none
-      cluster_text="An earlier run began to make the cluster $CLUSTER_NAME: the step cluster makes it again."
-      spare_nodes+=$inside_nodes
-      missing_nodes+=$inside_nodes
-      inside_nodes=
+      cluster[state]=none
+      cluster[text]="An earlier run began to make the cluster $CLUSTER_NAME: the step cluster makes it again."
+      cluster[spare]+=${cluster[inside]}
+      cluster[missing]+=${cluster[inside]}
+      cluster[inside]=
     fi
-  elif [[ -z $missing_nodes ]]; then
-    cluster_state=there
-    cluster_text="The nodes belong to the cluster $name, which is kept."
+  elif [[ -z ${cluster[missing]} ]]; then
+    cluster[state]=there
+    cluster[text]="The nodes belong to the cluster $name, which is kept."
   else
-    cluster_state=partial
-    cluster_text="Of the nodes ${inside_nodes% } belong to the cluster $name, which is kept: the step cluster adds"
-    cluster_text+=" ${missing_nodes% } to it. What it runs already may start there or move there too: keep it off first"
-    cluster_text+=" (pcs constraint location), if it must not."
+    cluster[state]=partial
+    cluster[text]="Of the nodes ${cluster[inside]% } belong to the cluster $name, which is kept: the step cluster adds"
+    cluster[text]+=" ${cluster[missing]% } to it. What it runs already may start there or move there too: keep it off"
+    cluster[text]+=" first (pcs constraint location), if it must not."
   fi
 }
 
 # A node that has lost its files is still a member to the others, and cannot be added.
 is_one_cluster() { # NAME
-  local node inside=${says["${inside_nodes%% *} member"]}
-  for node in $inside_nodes; do
+  local node inside=${says["${cluster[inside]%% *} member"]}
+  for node in ${cluster[inside]}; do
     if [[ "${says["$node cluster"]} ${says["$node member"]}" != "$1 $inside" || " $inside " != *" $node "* ]]; then
       return 1
     fi
   done
-  for node in $missing_nodes; do
+  for node in ${cluster[missing]}; do
     if [[ " $inside " == *" $node "* ]]; then return 1; fi
   done
 }
 
 # hacluster's password: from --password-file, or from the terminal. It reaches no command line and no log.
 read_password() {
-  local member=${inside_nodes%% *}
-  if [[ $cluster_state == there || $dry_run == yes ]]; then return 0; fi
+  local member=${cluster[inside]%% *}
+  if [[ ${cluster[state]} == there || $dry_run == yes ]]; then return 0; fi
   # shellcheck disable=SC2086 # nodes
   if [[ -n ${option["password-file"]:-} ]]; then
     IFS= read -r password <"${option["password-file"]}" || true
-  elif on "${member:-$this_node}" pcs status pcsd $missing_nodes >/dev/null 2>&1; then
+  elif on "${member:-$this_node}" pcs status pcsd ${cluster[missing]} >/dev/null 2>&1; then
     return 0
   elif [[ -t 0 ]]; then
     read -r -s -p "Nothing has been changed yet. Password of hacluster on the nodes: " password
@@ -87,11 +87,11 @@ authorize() { # ON-NODE COMMAND...
 }
 
 end_spare_clusters() {
-  if [[ -z $spare_nodes ]]; then return 0; fi
-  say "${spare_nodes% }: the cluster there has no resources. It is the one that Debian's packages start, or that an" \
-    "earlier run began to make."
+  if [[ -z ${cluster[spare]} ]]; then return 0; fi
+  say "${cluster[spare]% }: the cluster there has no resources. It is the one that Debian's packages start, or that" \
+    "an earlier run began to make."
   # One that has just started would take up to 20 s to stop. systemd starts again what was killed, which needs the file.
-  run on_each "$spare_nodes" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
+  run on_each "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
 note_cluster_command() { # PROGRAM WORD...
@@ -109,8 +109,7 @@ note_cluster_command() { # PROGRAM WORD...
   done
 }
 
-authorize_command=()
-set_up_command=()
+authorize_command=() set_up_command=()
 # As `ping_interval=200`.
 link_timers=()
 # How pcs is told the addresses of a node.
@@ -139,9 +138,9 @@ make_cluster() {
   if ! run "${set_up_command[@]::4}" "${words[@]}"; then
     find_cluster
     # Where nothing is left of it, a cluster that is there at the next run is an administrator's.
-    if [[ -z $inside_nodes$spare_nodes ]]; then forget making-cluster; fi
+    if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then forget making-cluster; fi
     # On busy machines pcs gives up waiting while a node is still on its way (seen).
-    if [[ $cluster_state != there ]]; then die "pcs has not made the cluster: see above."; fi
+    if [[ ${cluster[state]} != there ]]; then die "pcs has not made the cluster: see above."; fi
   fi
   run on_each "${nodes[*]}" node_shorten_first_election || true
   run pcs cluster start --all
@@ -157,9 +156,9 @@ node_shorten_first_election() {
 }
 
 add_missing_nodes() {
-  local node address links first member=${inside_nodes%% *}
+  local node address links first member=${cluster[inside]%% *}
   end_spare_clusters
-  for node in $missing_nodes; do
+  for node in ${cluster[missing]}; do
     address=$(address_of_node "$node")
     links=${links_of[$node]:-${address:+addr=$address}}
     first=${links%% *}
@@ -175,16 +174,16 @@ add_missing_nodes() {
   if [[ $dry_run == yes ]]; then return 0; fi
   # pcs also fails when it gives up waiting for a start.
   find_cluster
-  if [[ $cluster_state == there ]]; then return 0; fi
-  for node in $missing_nodes; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
-  die "pcs has not added ${missing_nodes% }: see above. Add them on $member, with an address for each link."
+  if [[ ${cluster[state]} == there ]]; then return 0; fi
+  for node in ${cluster[missing]}; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
+  die "pcs has not added ${cluster[missing]% }: see above. Add them on $member, with an address for each link."
 }
 
 step_cluster() {
   local node marks patience=120
   if ((${#reachable_nodes[@]} > 0)); then find_cluster; fi
-  say "$cluster_text"
-  case $cluster_state in
+  say "${cluster[text]}"
+  case ${cluster[state]} in
     none) make_cluster ;;
     partial) add_missing_nodes ;;
     foreign) die "Nothing has been changed." ;;

@@ -68,21 +68,25 @@ set_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
+# A change needs the file for its comparison, in a dry run too.
+on_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
+
 # Newer releases of IPaddr2 take an address from a node whose link is down. What a link means is in the plan.
 leave_links_to_the_plan() { # FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
   if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
   ids=$(IFS='|' && printf '%s' "${resources[*]%%/*}")
-  "$on_file" sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
+  on_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
 }
 
 # Any node may be the one that plans for all.
 let_migrate_only_safely() { # FILE
+  local said
   if ! grep -qs '"allow-migrate"' "$1" || ((${#reachable_nodes[@]} == 0)); then return 0; fi
   said=$(on_each "${reachable_nodes[*]}" node_old_pacemaker) || true
   if [[ -z $said ]]; then return 0; fi
-  "$on_file" sed -i '/<nvpair [^>]*name="allow-migrate"/d' "$1"
+  on_file sed -i '/<nvpair [^>]*name="allow-migrate"/d' "$1"
   warn "Pacemaker is too old to migrate addresses safely (${said//$'\n'/, }): at each move they are stopped, then started," \
     "and away for some tenths of a second. After its update start migrate.sh again."
 }
@@ -125,8 +129,7 @@ check_new_configuration() { # FILE-AS-IT-WAS
         "pcs property set $name=true"
     fi
   done
-  is_valid --xml-file "$NEW_CIB" ||
-    die "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."$'\n'"$said"
+  die_unless_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(planned_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
   # --config replaces the configuration: what somebody has changed since must not get lost.
@@ -150,18 +153,18 @@ finish_removal() {
   forget pushed removing-plan
 }
 
-look_at_cluster() { # FILE
+look_at_cluster() { # FILE ["LEAVING-NODE... "]
   local key
   read_cluster "$this_node"
   for key in "${!pacemaker[@]}"; do
-    if [[ $key == 'node '* && " ${nodes[*]} $leaving_nodes" != *" ${key#node } "* ]]; then
+    if [[ $key == 'node '* && " ${nodes[*]} ${2:-}" != *" ${key#node } "* ]]; then
       other_nodes+="${key#node } "
     fi
   done
   if [[ $changing == yes ]]; then
     # As with the earlier plan, which has set them or not.
     keeps_properties=all
-    for key in "${!property_of[@]}"; do
+    for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
     done
   elif grep -qE '<(primitive|bundle) ' "$1"; then
@@ -181,7 +184,7 @@ make_configuration() {
   # Keepalived did not run there: nothing of the plan is to be there either.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
-      if [[ -n ${group_of[$id]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
+      if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
       queue pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
     done
   done

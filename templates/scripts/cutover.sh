@@ -1,10 +1,6 @@
 # Step 6, cutover: all of Keepalived is stopped with SIGSTOP and SIGKILL, which leaves the addresses up, and Pacemaker
 # starts them where they are (measured: no packet lost).
 
-# What other parts do once Keepalived has stopped, and what they do again after an interruption.
-after_stop=
-when_managed=
-
 step_cutover() {
   local node running=
   check_rollback_script
@@ -36,7 +32,7 @@ step_cutover() {
       "rollback.sh."
   else
     say "Pacemaker manages the addresses already."
-    run_all "$when_managed"
+    run_all "${hooks[when_managed]}"
   fi
   finish_cutover
 }
@@ -62,15 +58,15 @@ take_over() { # "NODE-WITH-KEEPALIVED..."
     # From here to the end of maintenance mode there is no failover. One that goes on alone takes the others' addresses
     # after some seconds; told to end it would remove what it has made: static addresses, and services of IPVS.
     doing "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
-      at_once 2 "${nodes[*]}" node_kill_asleep "$KEEPALIVED_UNIT" "${seen:-}" "${keys[@]}" || case $? in
+      at_once 2 "${nodes[*]}" node_kill_asleep "$KEEPALIVED_UNIT" "${says[all]:-}" "${keys[@]}" || case $? in
       2) die "Keepalived still has the addresses. Start the script again." ;;
       *) die "Keepalived has not ended everywhere, and soon takes the addresses of the others: run rollback.sh." ;;
     esac
   fi
-  run_all "$after_stop"
+  run_all "${hooks[after_stop]}"
   end_maintenance
   run on_each "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
-  run_all "$when_managed"
+  run_all "${hooks[when_managed]}"
 }
 
 # Keeps each group on its owner, whatever the scores, and lets Pacemaker look for it nowhere: what it does not find
@@ -112,7 +108,7 @@ remove_pins() {
 
 # What Pacemaker would do without the pins if it managed everything now, from a copy of the live cluster.
 check_moves() { # WHAT-TO-DO-ELSE
-  local copy=$scratch/prediction.xml moves resource found=()
+  local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
   # Those of an earlier migration, on nodes that have not booted since: no check has reported in maintenance mode.
@@ -120,10 +116,7 @@ check_moves() { # WHAT-TO-DO-ELSE
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
   CIB_file=$copy crm_attribute --type crm_config --name maintenance-mode --update false
-  # As if those that change their interface were found in their new place; a real cluster does not restart them.
-  for resource in "${!found_on[@]}"; do
-    found+=(--op-inject "${resource}_monitor_0@${owner_of[${group_of[$resource]}]}=0")
-  done
+  mapfile -t found < <(run_all "${hooks[as_if]}")
   moves=$(planned_moves --xml-file "$copy" "${found[@]}")
   if ((${#found[@]} > 0)); then moves=$(grep -v '^ *\* Restart ' <<<"$moves" || true); fi
   if [[ -z $moves ]]; then return 0; fi
@@ -156,12 +149,11 @@ node_kill_asleep() { # UNIT WHAT-WAS-SEEN KEY...
 
 # Also by itself, after a run that was interrupted.
 finish_cutover() {
+  local quiet=yes
   remove_leftovers
   release_placeholders taken
-  quiet=yes
   check_addresses
   check_boot
-  quiet=no
   stop_at_problems "The groups stay pinned to their nodes until this is solved."
   check_moves "The addresses are up and stay where they are. To let them move: --step cutover,check" \
     "--accept-moves."
@@ -185,19 +177,19 @@ remove_leftovers() { # [in-place]
   look
   read_cluster "$this_node"
   for resource in "${resources[@]}" "${former[@]}"; do
-    runs=${pacemaker["runs ${resource%%/*}"]:-${owner_of[${group_of[$resource]:-none}]:-}}
-    if [[ -z $runs && -n ${group_of[$resource]:-} ]]; then continue; fi
+    runs=${pacemaker["runs ${resource%%/*}"]:-${owner_of[${plan["group $resource"]:-none}]:-}}
+    if [[ -z $runs && -n ${plan["group $resource"]:-} ]]; then continue; fi
     for node in ${holders[$resource]:-}; do
       if runs_keepalived "$node"; then continue; fi
-      left=${seen_as["$resource $node"]}
+      left=${says["$node has $resource"]}
       if [[ " $runs " == *" $node "* ]]; then
-        if [[ " $left " != *" ${planned_on["$resource $node"]} "* ]]; then continue; fi
+        if [[ " $left " != *" ${plan["place $resource $node"]} "* ]]; then continue; fi
         left=$(misplaced "$resource" "$node")
       elif [[ ${1:-} == in-place ]]; then
         continue
       fi
       for place in $left; do
-        if [[ -z ${noted["$node ${parameter_of["$resource ip"]} $place"]:-} ]]; then continue; fi
+        if [[ -z ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then continue; fi
         run on "$node" node_remove_address "${parameter_of["$resource ip"]}" "$place"
       done
     done

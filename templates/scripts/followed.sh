@@ -7,15 +7,15 @@ note_followed() { # PROGRAM WORD...
   if [[ "$3 ${7:-}" == 'colocation Promoted' ]]; then followed[$5]=$8; fi
 }
 
-more_needs+=' check_followed'
+hooks[more_needs]+=' check_followed'
 
 # Elsewhere the cutover would move the address, or the database.
 check_followed() {
-  local group resource promoted holder member=${inside_nodes%% *}
+  local group resource promoted holder member=${cluster[inside]%% *}
   for_each_command plan note_followed
   for group in "${!followed[@]}"; do
     resource=${followed[$group]}
-    holder=${holders[${members[$group]%% *}]:-}
+    holder=${holders[${plan["members $group"]%% *}]:-}
     promoted=$(on "${member:-$this_node}" crm_resource --locate --resource "$resource" 2>/dev/null |
       sed -nE 's/.* on: ([^ ]+) (Promoted|Master).*/\1/p' | xargs) || true
     if [[ -z $promoted ]]; then
@@ -29,7 +29,7 @@ check_followed() {
   done
 }
 
-before_return+=' leave_followed'
+hooks[before_return]+=' leave_followed'
 
 leave_followed() {
   local group

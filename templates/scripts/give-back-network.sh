@@ -1,11 +1,11 @@
 # What agents of kp2pcm have set up on the nodes and Keepalived has itself again after a rollback.
-before_return+=' forget_agents'
-after_return+=' accept_packets'
+hooks[before_return]+=' forget_agents'
+hooks[after_return]+=' accept_packets'
 
 forget_agents() {
   local id word words interfaces='' fifos=()
   for id in "${planned_ids[@]}"; do
-    case ${agent_of[$id]:-} in
+    case ${plan["agent $id"]:-} in
       ocf:kp2pcm:fifo) fifos+=("$id") ;;
       ocf:kp2pcm:vmac)
         for word in "${!parameter_of[@]}"; do
@@ -63,7 +63,7 @@ node_forget_vmacs() { # INTERFACE...
 accept_packets() {
   local id
   for id in "${planned_ids[@]}"; do
-    if [[ ${agent_of[$id]:-} == ocf:kp2pcm:no-accept ]]; then
+    if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:no-accept ]]; then
       run on_each "${reachable_nodes[*]}" node_accept_again "$id"
     fi
   done

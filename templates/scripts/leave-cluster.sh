@@ -74,6 +74,23 @@ choose_cluster_action() {
   fi
 }
 
+# As if each group ran where its score is best.
+assume_holders() {
+  local resource node
+  say "(as if the nodes were in a cluster that migrate.sh made)"
+  for node in "${nodes[@]}"; do
+    assume_node "$node" offline
+    if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
+    assume_reachable "${reachable_nodes[@]}" "$node"
+    assume_node "$node" online
+  done
+  control_node=${reachable_nodes[0]:-}
+  ours=${planned_ids[*]}
+  made_here() { :; }
+  choose_cluster_action
+  for resource in "${resources[@]}"; do assume_holder "$resource" "$(best_of "${plan["group $resource"]}")"; done
+}
+
 # What people have added to the plan's groups, and constraints on them, go with the plan. Moves by hand always do.
 name_additions() {
   local added

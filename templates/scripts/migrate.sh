@@ -32,7 +32,7 @@ ask_first() {
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then
     die "Nothing can be done without the nodes named above."
   fi
-  if [[ -z $cluster_state ]]; then find_cluster; fi
+  if [[ -z ${cluster[state]} ]]; then find_cluster; fi
   if [[ $changing == yes ]] && { wanted cluster || wanted configure; }; then
     show_change
     question+=" The cluster runs on while it is changed."
@@ -42,9 +42,19 @@ ask_first() {
   fi
   if wanted cluster; then
     read_password
-    if [[ $cluster_state == partial ]]; then question+=" $cluster_text"; fi
+    if [[ ${cluster[state]} == partial ]]; then question+=" ${cluster[text]}"; fi
   fi
   if [[ $question != *yet. ]]; then confirm "$question"; fi
+}
+
+# The rollback must be available before anything of Keepalived is stopped.
+check_rollback_script() {
+  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
+  if [[ ! -r $rollback_script ]]; then
+    problem "There is no $rollback_script. Name it with --rollback FILE, or say --no-rollback."
+  elif ! grep -qxF "PLAN_ID=$PLAN_ID" "$rollback_script"; then
+    problem "$rollback_script is of another plan than $PLAN_ID."
+  fi
 }
 
 # The way back from here on, on every node.
@@ -78,9 +88,9 @@ assume_state() {
   fi
   say "Not every node can be reached from here. This is assumed: there is no cluster yet, Keepalived runs on all," \
     "and each group is on its best node."
-  reachable_nodes=()
-  cluster_state=none
-  for group in "${moving_groups[@]}"; do owner_of[$group]=$(best_of "$group"); done
+  assume_reachable
+  assume_no_cluster
+  for group in "${moving_groups[@]}"; do set_owner "$group" "$(best_of "$group")"; done
 }
 
 main() {
@@ -137,7 +147,7 @@ main() {
 step_prepare() {
   local node lacks
   if [[ ${option[install]:-} == yes ]]; then
-    run on_each "${nodes[*]}" node_install_packages "${debian_packages[*]}" "${fedora_packages[*]}"
+    run on_each "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
     lacks=$(on_each "${reachable_nodes[*]}" node_lacks "${requirements[@]}" | sed 's/ / still lacks /')
     if [[ -n $lacks && $dry_run == no ]]; then
       die "The packages are installed, and ${lacks//$'\n'/, }. Install it manually, and start the script again."
@@ -180,12 +190,12 @@ step_check() {
   if [[ $dry_run == yes ]]; then
     say "+ bash check.sh"
   elif [[ $changing == no ]]; then
-    run_all "$place_checks check_watched $more_checks"
+    run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
     stop_at_problems "Pacemaker has the addresses."
   else
-    run_all "$place_checks"
+    run_all "${hooks[place_checks]}"
     stop_at_problems "The cluster has the new plan, and not all of it is in place."
-    run_all "check_watched $more_checks"
+    run_all "check_watched ${hooks[more_checks]}"
     if ((problems > 0)); then warn "What is not OK above is not part of the change, which is in place."; fi
     # They are the same where an interrupted change has been undone.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&

@@ -1,9 +1,9 @@
 # Programs that every node must have, and the packages with them: of Debian 12 and 13, and of Fedora and its relatives.
 # What the plan needs besides is added to these.
-requirements=(ip systemctl keepalived pcs corosync crm_resource crm_simulate cibadmin tar)
+requires ip systemctl keepalived pcs corosync crm_resource crm_simulate cibadmin tar
 # Ubuntu 24.04 has divided resource-agents, and apt-get takes a pattern.
-debian_packages=(pacemaker pacemaker-cli-utils corosync pcs '^resource-agents(-(base|extra))?$')
-fedora_packages=(pacemaker corosync pcs resource-agents)
+debian_has pacemaker pacemaker-cli-utils corosync pcs '^resource-agents(-(base|extra))?$'
+fedora_has pacemaker corosync pcs resource-agents
 
 node_lacks() { # PROGRAM|AGENT...
   local name path

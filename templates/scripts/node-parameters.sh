@@ -5,7 +5,7 @@ note_node_parameters() { # XML
   if [[ ! $1 =~ $of_node ]]; then return 0; fi
   local resource=${BASH_REMATCH[1]} node=${BASH_REMATCH[2]} rest=${BASH_REMATCH[3]}
   while [[ $rest =~ \ name=\"([^\"]*)\"\ value=\"([^\"]*)\"(.*) ]]; do
-    parameter_of["$resource ${BASH_REMATCH[1]}@$node"]=${BASH_REMATCH[2]}
+    note_parameter "$resource" "${BASH_REMATCH[1]}@$node" "${BASH_REMATCH[2]}"
     rest=${BASH_REMATCH[3]}
   done
 }

@@ -1,14 +1,17 @@
-# What there is and where, asked of all nodes at once: what each says of Keepalived and of its cluster, by `NODE NAME`;
-# and by address the nodes that have it, those with a placeholder, and its places on a node, as `eth0/24`.
-declare -A says=() holders=() placeholders=() seen_as=()
+# What there is and where, asked of all nodes at once. By `NODE NAME`: ActiveState, UnitFileState and starter of
+# Keepalived; cluster, cluster-runs, cluster-boot, member, address, resource and marks of its cluster; cloud-init.
+# `NODE has ADDRESS`: its places there, as eth0/24. `all`: the lines as they came.
+declare -A says=()
+# By address: the nodes that have it, and those with a placeholder.
+declare -A holders=() placeholders=()
 
 look() {
   local node name value place resource
   ask_each "${reachable_nodes[*]}" node_look "$KEEPALIVED_UNIT" "${keys[@]}"
-  seen=$said
-  says=() holders=() placeholders=() seen_as=()
+  says=() holders=() placeholders=()
+  says[all]=$said
   while read -r node name value place; do
-    resource=${resource_of["$value $node"]:-}
+    resource=${plan["resource $value $node"]:-}
     if [[ $name != address-of ]]; then
       says["$node $name"]+=${says["$node $name"]:+ }$value${place:+ $place}
     elif [[ -z $resource ]]; then
@@ -16,11 +19,13 @@ look() {
     elif [[ $value != *%* && $place == lo' '* ]]; then
       placeholders[$resource]+=${placeholders[$resource]:+ }$node
     else
-      if [[ -z ${seen_as["$resource $node"]:-} ]]; then holders[$resource]+=${holders[$resource]:+ }$node; fi
-      seen_as["$resource $node"]+=${seen_as["$resource $node"]:+ }${place/ //}
+      if [[ -z ${says["$node has $resource"]:-} ]]; then holders[$resource]+=${holders[$resource]:+ }$node; fi
+      says["$node has $resource"]+=${says["$node has $resource"]:+ }${place/ //}
     fi
   done <<<"$said"
 }
+
+assume_holder() { holders[$1]=$2 says["$2 has $1"]=${plan["place $1 $2"]}; } # ADDRESS NODE
 
 # One line `KEY INTERFACE PREFIX-LENGTH` for each of these addresses that is up.
 node_find_addresses() { # KEY...

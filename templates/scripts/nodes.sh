@@ -1,7 +1,6 @@
 # How the scripts reach the nodes. Functions whose names begin with node_ run on a node; all others run here.
 
-this_node=
-reachable_nodes=()
+this_node='' reachable_nodes=() said=''
 
 find_this_node() {
   local node address
@@ -27,22 +26,10 @@ find_reachable_nodes() {
   done
 }
 
+assume_reachable() { reachable_nodes=("$@"); } # NODE...
+
 is_reachable() { # NODE
   [[ " ${reachable_nodes[*]} " == *" $1 "* ]]
-}
-
-# Each run has locked its own node before: of two that begin at the same moment both stop.
-check_no_other_run() {
-  local busy
-  busy=$(on_each "${nodes[*]}" node_is_busy "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
-  if [[ -n $busy ]]; then die "A script of kp2pcm is running on $busy. Nothing has been changed."; fi
-}
-
-# An empty line if another run holds the lock.
-node_is_busy() { # FILE TOKEN
-  if [[ ! -e $1 || $(<"$1") == "$2" ]]; then return 0; fi
-  # Only 1 is a lock that is held.
-  flock -n "$1" true || (($? != 1)) || echo
 }
 
 # Once, at the end of the script: for each command it would take longer than the command.

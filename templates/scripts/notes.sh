@@ -44,19 +44,19 @@ node_take_notes() { # DIRECTORY NAME...
   rmdir "$1/coming"
 }
 
-# The newest notes of all nodes: where they are, and the plan that the cluster has by them.
-notes_node='' notes_directory='' noted_plan=''
+# The newest notes of all nodes: the `node` and `directory` where they are, and the `plan` that the cluster has by them.
+declare -A newest=([node]='' [directory]='' [plan]='')
 
 find_notes() {
   ask_each "${reachable_nodes[*]}" node_find_notes "$WORK_DIR"
-  read -r notes_node _ notes_directory noted_plan < <(awk -v here="$this_node" '
+  read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
     $2 > newest || $2 == newest && $1 == here { newest = $2; found = $0 }
     END { print found }' <<<"$said")
 }
 
 take_notes() {
-  if [[ -z $notes_directory || "$notes_node $notes_directory" == "$this_node $WORK_DIR" ]]; then return 0; fi
-  on "$notes_node" node_give_notes "$notes_directory" "${notes[@]}" | node_take_notes "$WORK_DIR" "${notes[@]}"
+  if [[ -z ${newest[directory]} || "${newest[node]} ${newest[directory]}" == "$this_node $WORK_DIR" ]]; then return 0; fi
+  on "${newest[node]}" node_give_notes "${newest[directory]}" "${notes[@]}" | node_take_notes "$WORK_DIR" "${notes[@]}"
 }
 
 # `NUMBER DIRECTORY PLAN`. What an earlier release has left since then is newer than any serial number.

@@ -13,11 +13,12 @@ cluster_property() { # NAME
 }
 
 # crm_verify also fails if it only warns, of the old name of a property for example. Its last line tells the two apart:
-# `Warnings found` up to Pacemaker 2, `(with warnings)` in 3.0.0, `may need attention` since 3.0.2. What it says is in
-# `said`.
+# `Warnings found` up to Pacemaker 2, `(with warnings)` in 3.0.0, `may need attention` since 3.0.2.
 is_valid() { # --live-check, or --xml-file FILE
-  said=$(crm_verify -V "$@" 2>&1) || [[ ${said##*$'\n'} == *@([Ww]arnings|need attention)* ]]
+  complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }
+
+die_unless_valid() { is_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
 
 in_maintenance() {
   [[ $(cluster_property maintenance-mode) == true ]]
@@ -33,7 +34,7 @@ read_cluster() { # NODE
 }
 
 ask_cluster() { # NODE
-  local key value
+  local key value said
   said=$(on "$1" node_cluster_status) || return 1
   pacemaker=()
   while IFS=$'\t' read -r key value; do
@@ -70,6 +71,8 @@ node_cluster_status() {
     /<attribute name=/ { print "attribute " node " " value("name") "\t" value("value") }'
 }
 
+assume_node() { pacemaker["node $1"]=$2; } # NODE online|offline
+
 is_online() { # NODE
   [[ ${pacemaker["node $1"]:-offline} != offline ]]
 }
@@ -90,5 +93,5 @@ planned_moves() { # --live-check, or --xml-file FILE
 }
 
 plans_fencing() {
-  [[ ${property_of["stonith-enabled"]:-${property_of["fencing-enabled"]:-true}} != false ]]
+  [[ ${plan["property stonith-enabled"]:-${plan["property fencing-enabled"]:-true}} != false ]]
 }

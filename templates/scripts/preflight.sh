@@ -94,9 +94,6 @@ node_look_into() { # run|read|look FILE
   [[ $1 != look ]]
 }
 
-# What other parts of the script ask for.
-more_needs=
-
 check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (RHEL: HighAvailability has it), or start this script with --install.'
@@ -105,7 +102,7 @@ check_nodes() {
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then problem "This machine is none of ${nodes[*]}: start the script on one of them."; fi
   for node in "${nodes[@]}"; do
-    if [[ $cluster_state != there ]]; then links+=" ${links_of[$node]:-$(address_of_node "$node")}"; fi
+    if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(address_of_node "$node")}"; fi
     if ! getent hosts "$node" >/dev/null; then
       problem "The name $node does not resolve here. If it is another one, change it at the head of this script."
     elif ! is_reachable "$node"; then
@@ -118,13 +115,14 @@ check_nodes() {
   tell_answers
   # Without the revisions of packages: so does pcs compare them.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$said" | sort -u)
-  if [[ $cluster_state == none && $versions == *$'\n'* ]]; then
+  if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
     problem "pcs makes no cluster of nodes with different versions (${versions//$'\n'/ and }): upgrade them before."
   fi
 }
 
 # By group, its node.
 declare -A owner_of=()
+set_owner() { owner_of[$1]=$2; } # GROUP NODE
 
 # The one node that has all addresses of a group owns it, be it by a placeholder that an interrupted run has left.
 # Another interface or prefix than in the plan is a problem too: IPaddr2 would add the address a second time, and the
@@ -133,7 +131,7 @@ find_owners() {
   local resource group node fault
   owner_of=()
   for resource in "${resources[@]}"; do
-    group=${group_of[$resource]}
+    group=${plan["group $resource"]}
     node=${holders[$resource]:-${placeholders[$resource]:-}}
     fault=$(fault_of "$resource" "$node")
     node=${node%% *}
@@ -145,7 +143,7 @@ find_owners() {
     elif [[ -n $fault ]]; then
       problem "$group: $fault."
     elif [[ ${owner_of[$group]:-$node} != "$node" ]]; then
-      problem "$group is on different nodes: ${address_of[$resource]} on $node, others on ${owner_of[$group]}."
+      problem "$group is on different nodes: ${plan["address $resource"]} on $node, others on ${owner_of[$group]}."
     fi
     owner_of[$group]=${owner_of[$group]:-$node}
   done
@@ -160,9 +158,9 @@ step_preflight() {
   find_cluster
   check_nodes
   check_rollback_script
-  run_all "$more_needs"
+  run_all "${hooks[more_needs]}"
   stop_at_problems "Nothing has been changed."
-  if [[ $cluster_state == foreign ]]; then problem "$cluster_text"; else say "$cluster_text"; fi
+  if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
   # In its own the step cluster writes addresses.
   if ! made_here; then tell_names; fi
   for node in "${nodes[@]}"; do
@@ -176,7 +174,7 @@ step_preflight() {
       if runs_keepalived "$node"; then
         problem "Pacemaker has the addresses, and Keepalived runs on $node: systemctl disable --now $KEEPALIVED_UNIT"
       # On a node that joins the step cluster disables it.
-      elif [[ ${says["$node UnitFileState"]:-} == enabled && " $missing_nodes" != *" $node "* ]]; then
+      elif [[ ${says["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
@@ -188,7 +186,7 @@ step_preflight() {
   for resource in "${!placeholders[@]}"; do
     # The scripts would remove it. Real servers behind an LVS director have their address there.
     if [[ ! -e $WORK_DIR/pushed ]]; then
-      problem "${address_of[$resource]} is on lo of ${placeholders[$resource]}, which the cutover uses itself."
+      problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, which the cutover uses itself."
     fi
   done
   for node in "${nodes[@]}"; do
@@ -198,14 +196,4 @@ step_preflight() {
   done
   stop_at_problems "Nothing has been changed."
   for group in "${moving_groups[@]}"; do say "$group: ${owner_of[$group]:-no node} holds its addresses."; done
-}
-
-# The rollback must be available before anything of Keepalived is stopped.
-check_rollback_script() {
-  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
-  if [[ ! -r $rollback_script ]]; then
-    problem "There is no $rollback_script. Name it with --rollback FILE, or say --no-rollback."
-  elif ! grep -qxF "PLAN_ID=$PLAN_ID" "$rollback_script"; then
-    problem "$rollback_script is of another plan than $PLAN_ID."
-  fi
 }

@@ -46,8 +46,7 @@ list_elements() { # FILE...
 }
 
 # What plans have in the cluster by the notes, be they finished or not: all ids, and those of resources.
-earlier=
-earlier_resources=()
+earlier='' earlier_resources=()
 
 find_earlier_elements() {
   local found
@@ -57,10 +56,15 @@ find_earlier_elements() {
   mapfile -t earlier_resources < <(sed -n 's/^<primitive id="\(.*\)"/\1/p' <<<"$found" | sort -u)
 }
 
+has_earlier_plan() {
+  cibadmin --query --scope resources 2>/dev/null | node_list_resources |
+    grep -qxFf <(printf '%s\n' "${earlier_resources[@]:--}")
+}
+
 # The marker tells migrate.sh, too, that what is left of the plan is not all of it.
 remove_plan() { # NODE
   note removing-plan
   share_notes
-  run on "$1" node_remove_plan "${planned_ids[*]} ${other_elements[*]} $earlier" "${planned_ids[@]}" \
+  run on "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }

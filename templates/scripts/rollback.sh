@@ -2,11 +2,6 @@
 # it, Keepalived starts there and becomes master, the placeholder is removed, and Keepalived starts on the other nodes.
 # Any other order loses packets. An IPv6 address on lo answers only those who have just spoken to it.
 
-# What other parts do before Keepalived starts, after it has the addresses, and at the end.
-before_return=
-after_return=
-at_end=
-
 usage() {
   cat <<'END'
 usage: bash rollback.sh [OPTION]...
@@ -26,11 +21,11 @@ END
 check_notes() {
   local script
   find_notes
-  if [[ -n $noted_plan && $noted_plan != "$PLAN_ID" ]]; then
-    script="KP_WORK_DIR=$notes_directory bash $notes_directory/scripts/rollback.sh"
-    if ! on "$notes_node" test -e "${script##* }"; then script='the rollback.sh of that plan'; fi
-    die "The cluster has the plan $noted_plan, and this script is of $PLAN_ID. Nothing has been changed." \
-      "Run on $notes_node: $script"
+  if [[ -n ${newest[plan]} && ${newest[plan]} != "$PLAN_ID" ]]; then
+    script="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/rollback.sh"
+    if ! on "${newest[node]}" test -e "${script##* }"; then script='the rollback.sh of that plan'; fi
+    die "The cluster has the plan ${newest[plan]}, and this script is of $PLAN_ID. Nothing has been changed." \
+      "Run on ${newest[node]}: $script"
   fi
   take_notes
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
@@ -58,7 +53,7 @@ check_keepalived() {
     if grep -qxF "${parameter_of["$resource ip"]}" <<<"$names"; then
       named+=("$resource")
     else
-      unnamed+="${address_of[$resource]} "
+      unnamed+="${plan["address $resource"]} "
     fi
   done
   if [[ -n $unnamed ]]; then
@@ -97,14 +92,14 @@ start_on_holders() {
     room=()
     if [[ " ${holders[*]} ${placeholders[*]} " != *" $node "* ]] || runs_keepalived "$node"; then continue; fi
     for resource in "${resources[@]}"; do
-      for place in ${seen_as["$resource $node"]:-}; do
-        key=${key_on["$resource $node"]}
+      for place in ${says["$node has $resource"]:-}; do
+        key=${plan["key $resource $node"]}
         # What is on two nodes gets one placeholder.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
-        if [[ -n ${noted["$node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
+        if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
         else
-          warn "${address_of[$resource]} is $place on $node, where no plan has put it: it stays."
+          warn "${plan["address $resource"]} is $place on $node, where no plan has put it: it stays."
         fi
       done
     done
@@ -128,7 +123,7 @@ wait_for_return() { # RESOURCE...
     missing=
     look
     for resource in "$@"; do
-      if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing+="${address_of[$resource]} "; fi
+      if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing+="${plan["address $resource"]} "; fi
     done
     release_placeholders elsewhere
     if [[ -z $missing ]]; then break; fi
@@ -153,7 +148,7 @@ give_back() {
   done
   if wait_for_return "${up[@]}"; then return 0; fi
   for resource in "${named[@]}"; do
-    if [[ " $missing" != *" ${address_of[$resource]} "* ]]; then continue; fi
+    if [[ " $missing" != *" ${plan["address $resource"]} "* ]]; then continue; fi
     die "No Keepalived has taken $missing: are all in FAULT? The placeholders on lo still answer." \
       "See journalctl -u $KEEPALIVED_UNIT, then start this script again."
   done
@@ -170,12 +165,12 @@ look_at_end() {
     reason=$(failing_everywhere "$resource")
     if [[ " ${named[*]} " != *" $resource "* ]]; then reason=", and Keepalived's files do not name it"; fi
     if [[ -n $place && $place != *' '* ]]; then
-      say "${address_of[$resource]} is on $place"
+      say "${plan["address $resource"]} is on $place"
     elif [[ -z $place && -n $reason ]]; then
-      absent+="${address_of[$resource]} "
-      say "${address_of[$resource]} is on no node$reason."
+      absent+="${plan["address $resource"]} "
+      say "${plan["address $resource"]} is on no node$reason."
     else
-      problem "${address_of[$resource]} is on ${place:-no node}."
+      problem "${plan["address $resource"]} is on ${place:-no node}."
     fi
   done
   for node in "${reachable_nodes[@]}"; do
@@ -191,27 +186,6 @@ look_at_end() {
   say "Keepalived holds the addresses${absent:+, except ${absent% }}."
   forget places
   report_cluster
-}
-
-# As if each group ran where its score is best.
-assume_holders() {
-  local resource node
-  say "(as if the nodes were in a cluster that migrate.sh made)"
-  for node in "${nodes[@]}"; do
-    pacemaker["node $node"]=offline
-    if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
-    reachable_nodes+=("$node")
-    pacemaker["node $node"]=online
-  done
-  control_node=${reachable_nodes[0]:-}
-  ours=${planned_ids[*]}
-  made_here() { :; }
-  choose_cluster_action
-  for resource in "${resources[@]}"; do
-    node=$(best_of "${group_of[$resource]}" "${nodes[@]}")
-    holders[$resource]=$node
-    seen_as["$resource $node"]=${planned_on["$resource $node"]}
-  done
 }
 
 main() {
@@ -230,7 +204,7 @@ main() {
     find_reachable_nodes
     check_notes
     read_places
-    resources+=("${former[@]}")
+    include_former
     look
     find_control_node
     read_cluster_resources
@@ -244,11 +218,11 @@ main() {
   set_maintenance
   # Only now nothing moves them any more.
   if [[ $dry_run == no ]]; then look; fi
-  run_all "$before_return"
+  run_all "${hooks[before_return]}"
   give_back
-  run_all "$after_return"
+  run_all "${hooks[after_return]}"
   leave_cluster
-  run_all "$at_end"
+  run_all "${hooks[at_end]}"
   forget cutover-begun
   if [[ $dry_run == no ]]; then look_at_end; fi
 }

@@ -3,6 +3,7 @@ export LC_ALL=C
 
 # The logs, the backup and the notes about the cluster, on every node.
 WORK_DIR=${KP_WORK_DIR:-/var/lib/kp2pcm/cluster}
+work_in() { WORK_DIR=$1; } # DIRECTORY
 
 # Held while a script of kp2pcm runs on a node, whatever its plan.
 LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
@@ -16,9 +17,7 @@ KP_SSH=${KP_SSH:-ssh $ssh_options}
 # A full or read-only disk must not stop the way back.
 if [[ -w /run ]]; then export TMPDIR=/run; fi
 
-log_file=/dev/null
-problems=0
-dry_run=no
+log_file=/dev/null problems=0 dry_run=no
 
 # As the lines of `usage` have them: `yes`, or the value. Of one that is given twice both stay, with a comma.
 declare -A option=()
@@ -74,8 +73,10 @@ die() {
 
 if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This needs bash 4.4; it is $BASH_VERSION."; fi
 
+count_problem() { problems=$((problems + 1)); }
+
 problem() {
-  problems=$((problems + 1))
+  count_problem
   warn "$*"
 }
 
@@ -107,6 +108,12 @@ doing() { # SENTENCE COMMAND...
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
 }
 
+# Functions that any part adds to a step. Preflight: `more_needs`. Cutover: `after_stop` of Keepalived; `when_managed`,
+# also after an interruption; `as_if`, which print options for crm_simulate. Checks: `place_checks`, also while a node
+# is on standby; `more_checks`. Rollback: `before_return` and `after_return` of the addresses; `at_end`.
+declare -A hooks=([more_needs]='' [after_stop]='' [when_managed]='' [as_if]='' [place_checks]='' [more_checks]=''
+  [before_return]='' [after_return]='' [at_end]='')
+
 run_all() { # "FUNCTION..."
   local each
   for each in $1; do "$each"; done
@@ -134,4 +141,18 @@ open_work_directory() { # SCRIPT
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log
   say "$1.sh of plan $PLAN_ID, log in $log_file"
+}
+
+# Each run has locked its own node before: of two that begin at the same moment both stop.
+check_no_other_run() {
+  local busy
+  busy=$(on_each "${nodes[*]}" node_is_busy "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
+  if [[ -n $busy ]]; then die "A script of kp2pcm is running on $busy. Nothing has been changed."; fi
+}
+
+# An empty line if another run holds the lock.
+node_is_busy() { # FILE TOKEN
+  if [[ ! -e $1 || $(<"$1") == "$2" ]]; then return 0; fi
+  # Only 1 is a lock that is held.
+  flock -n "$1" true || (($? != 1)) || echo
 }

@@ -19,7 +19,7 @@ is_carried() { # TEXT
   [[ $1 != *[[:cntrl:]]* && $rest != *['&<"']* ]]
 }
 
-more_needs+=' check_secrets'
+hooks[more_needs]+=' check_secrets'
 
 check_secrets() {
   local at text where

@@ -4,19 +4,19 @@
 units_on() { # NODE
   local id unit around
   for id in "${planned_ids[@]}"; do
-    if [[ ${agent_of[$id]:-} != systemd:* ]]; then continue; fi
-    around=${group_of[$id]:-$id-clone}
-    if [[ -n ${avoided["$around $1"]:-} ]]; then continue; fi
-    unit=${agent_of[$id]#systemd:}
+    if [[ ${plan["agent $id"]:-} != systemd:* ]]; then continue; fi
+    around=${plan["group $id"]:-$id-clone}
+    if [[ -n ${plan["avoids $around $1"]:-} ]]; then continue; fi
+    unit=${plan["agent $id"]#systemd:}
     if [[ ! $unit =~ \.(service|socket|mount|timer|path|target)$ ]]; then unit+=.service; fi
     echo "$unit"
   done
 }
 
-more_needs+=' check_units'
+hooks[more_needs]+=' check_units'
 
 check_units() {
-  local node key unit more
+  local node key unit more said
   for node in "${reachable_nodes[@]}"; do
     # shellcheck disable=SC2046 # names of units
     said=$(on "$node" node_unit_facts $(units_on "$node")) || die "$node does not say how its units are."
@@ -37,7 +37,7 @@ judge_unit() { # NODE KEY UNIT MORE
         "kp2pcm.yaml, and translate again."
       ;;
     never-fails)
-      if [[ " $checked_units " == *" $3 "* ]]; then
+      if [[ " ${plan[checked_units]} " == *" $3 "* ]]; then
         problem "$1: $3 has no process that systemd watches and never fails: the check that it replaces would be" \
           "lost. Translate without --manage-services, or name another unit in the check."
       else
@@ -92,7 +92,7 @@ node_unit_behind() { # UNIT
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-at_end+=' give_back_units'
+hooks[at_end]+=' give_back_units'
 
 # What was disabled for the cluster's sake is enabled where a backup has seen it so, and started: without the addresses
 # it may have been stopped. It may have been disabled before any backup: then only the administrator knows. What
@@ -106,19 +106,19 @@ give_back_units() {
       elif [[ $(on "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then
         continue
       elif grep -qsxF "$unit enabled" "$WORK_DIR/backup/$node/services"; then
-        if [[ " $notified_units " == *" $unit "* ]]; then
+        if [[ " ${plan[notified_units]} " == *" $unit "* ]]; then
           run on "$node" systemctl enable "$unit"
         else
           run on "$node" systemctl enable --now "$unit"
         fi
-      elif [[ " $notified_units " != *" $unit "* ]]; then
+      elif [[ " ${plan[notified_units]} " != *" $unit "* ]]; then
         warn "The cluster does not run $unit on $node any more, and systemd does not start it at boot. If it did" \
           "before the migration, on $node: systemctl enable --now $unit"
       fi
     done
   done
   for id in "${planned_ids[@]}"; do
-    case ${agent_of[$id]:-} in
+    case ${plan["agent $id"]:-} in
       ocf:heartbeat:Filesystem)
         warn "The cluster looks after $id no more. If its line in /etc/fstab mounted ${parameter_of["$id directory"]}" \
           "before, put it back on the nodes where it was so."

@@ -1,11 +1,12 @@
 # Addresses on interfaces that Keepalived has made (use_vmac, use_ipvlan): the plan has them on the base interface.
+declare -A found_on=()
 
 # An address where Keepalived has it and the plan does not want it. Whether to continue is for the administrator to say.
 note_virtual_interface() { # RESOURCE NODE FAULT
-  local consequence interface more='' planned=${planned_on["$1 $2"]}
+  local consequence interface more='' planned=${plan["place $1 $2"]}
   interface=$(misplaced "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
-    problem "${group_of[$1]}: $3."
+    problem "${plan["group $1"]}: $3."
     return 0
   fi
   interface=${interface%/*}
@@ -19,27 +20,34 @@ note_virtual_interface() { # RESOURCE NODE FAULT
     more=". Or keep the virtual MAC address: translate with --vmac macvlan"
   fi
   if [[ ${option["accept-new-mac"]:-} == yes ]]; then
-    say "${address_of[$1]} is on $interface of $2 and $consequence (--accept-new-mac)."
+    say "${plan["address $1"]} is on $interface of $2 and $consequence (--accept-new-mac)."
   else
-    problem "${address_of[$1]} is on $interface of $2 and $consequence. Accept it: --accept-new-mac$more."
+    problem "${plan["address $1"]} is on $interface of $2 and $consequence. Accept it: --accept-new-mac$more."
   fi
 }
 
-after_stop+=' leave_virtual_interfaces'
+hooks[as_if]+=' found_in_new_place'
+hooks[after_stop]+=' leave_virtual_interfaces'
+
+# A real cluster does not restart those that change their interface.
+found_in_new_place() {
+  local id
+  for id in "${!found_on[@]}"; do printf '%s\n' --op-inject "${id}_monitor_0@${owner_of[${plan["group $id"]}]}=0"; done
+}
 
 # Keepalived has ended, and its interfaces and their addresses are still there.
 leave_virtual_interfaces() {
   local resource node owner key names=("${found_on[@]}")
   local -A leaves=()
   for resource in "${!leaving[@]}"; do
-    owner=${owner_of[${group_of[$resource]}]}
-    leaves[$owner]+=" $resource ${parameter_of["$resource ip"]} ${planned_on["$resource $owner"]%/*}"
+    owner=${owner_of[${plan["group $resource"]}]}
+    leaves[$owner]+=" $resource ${parameter_of["$resource ip"]} ${plan["place $resource $owner"]%/*}"
   done
   # shellcheck disable=SC2086 # three words for each address
   for node in "${!leaves[@]}"; do run on "$node" node_leave_virtual_interfaces ${leaves[$node]}; done
   # In state BACKUP Keepalived had them too.
   for key in "${!parameter_of[@]}"; do
-    if [[ "${agent_of[${key%% *}]:-} $key" == 'ocf:kp2pcm:vmac '*' interface'* ]]; then
+    if [[ "${plan["agent ${key%% *}"]:-} $key" == 'ocf:kp2pcm:vmac '*' interface'* ]]; then
       names+=("${parameter_of[$key]}")
     fi
   done

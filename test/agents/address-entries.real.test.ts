@@ -159,7 +159,7 @@ describe.skipIf(!isPossible || !requireTool('keepalived'))(
   () => {
     /** What the tables of a script call the addresses on a node. */
     function keysOn(plan: Plan, node: string): string[] {
-      const list = `for resource in "\${resources[@]}"; do echo "\${key_on["$resource ${node}"]}"; done`;
+      const list = `for resource in "\${resources[@]}"; do echo "\${plan["key $resource ${node}"]}"; done`;
       const { stdout } = spawnSync('bash', ['-c', functionsOf(plan, 'rollback.sh') + list], {
         encoding: 'utf8',
       });

@@ -11,7 +11,6 @@ import { messageList } from '../../docs/generate/message-list.ts';
 import { planExample } from '../../docs/generate/plan-example.ts';
 import { ruleBlocks } from '../../docs/generate/rules-table.ts';
 import { schemaFieldBlocks } from '../../docs/generate/schema-fields.ts';
-import { sharedVariables } from '../../docs/generate/shared-variables.ts';
 import { commandForms } from '../../src/cli/options.ts';
 import { companionSchema } from '../../src/companion/read-companion.ts';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
@@ -58,7 +57,6 @@ const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'docs/architecture.md': () => ({
     ...ruleBlocks([...fixturePlans.values()]),
     'quiet-diffs': quietDiffsTable(),
-    'shared-variables': sharedVariables(),
   }),
   'docs/companion.md': companionBlocks,
   'docs/config-format.md': async () => ({

@@ -4,12 +4,12 @@ import { requiredBy } from '../../src/emit/script-needs.ts';
 import { requireTool } from '../require-tool.ts';
 
 /** What a plan with this agent needs, besides what templates/scripts/needs.sh has for all. */
-function needed(agent: string, list: 'requirements' | 'debian_packages' | 'fedora_packages'): string[] {
+function needed(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
   const program = `set -euo pipefail
     . templates/scripts/plan.sh
     . templates/scripts/needs.sh
     "$@"
-    echo "\${${list}[@]}"`;
+    echo "\${${list === 'requirements' ? 'requirements[*]' : `plan[${list}]`}}"`;
   const calls = requiredBy([agent]);
   const words = calls.map((call) => call.map((word) => `'${word}'`).join(' ')).join('\n');
   return execFileSync('bash', ['-c', program, 'bash', 'eval', words], { encoding: 'utf8' }).trim().split(' ');
@@ -26,12 +26,11 @@ describe('the packages that --install installs', () => {
   ])('have on Debian the program of %s', (agent, tool) => {
     const path = execFileSync('which', [tool], { encoding: 'utf8' }).trim();
     const [owner = ''] = execFileSync('dpkg', ['-S', path], { encoding: 'utf8' }).split(':');
-    expect(needed(agent, 'debian_packages')).toContain(owner);
+    expect(needed(agent, 'debian')).toContain(owner);
   });
 
   it('are the agents of resource-agents by its names in Debian and in Ubuntu 24.04, and no others', () => {
-    const pattern =
-      needed('ocf:heartbeat:IPaddr2', 'debian_packages').find((name) => name.startsWith('^')) ?? '';
+    const pattern = needed('ocf:heartbeat:IPaddr2', 'debian').find((name) => name.startsWith('^')) ?? '';
     const names = ['', '-base', '-extra', '-dev', '-paf'].map((end) => `resource-agents${end}`);
     const taken = names.filter((name) => new RegExp(pattern).test(name));
     expect(taken).toEqual(['resource-agents', 'resource-agents-base', 'resource-agents-extra']);
@@ -43,8 +42,8 @@ describe('the packages that --install installs', () => {
     ['stonith:fence_xvm', 'fence-virt'],
     ['ocf:heartbeat:ldirectord', 'ldirectord'],
   ])('have on Fedora and its relatives, for %s, %s', (agent, name) => {
-    expect(needed(agent, 'fedora_packages')).toContain(name);
-    expect(needed('ocf:heartbeat:IPaddr2', 'fedora_packages')).not.toContain(name);
+    expect(needed(agent, 'fedora')).toContain(name);
+    expect(needed('ocf:heartbeat:IPaddr2', 'fedora')).not.toContain(name);
   });
 });
 

@@ -85,7 +85,7 @@ step_preflight`,
       '2 problem(s). Nothing has been changed.',
     ]);
     expect(status).toBe(1);
-    expect(preflight("missing_nodes='lb2 '")).toMatchObject({ status: 0 });
+    expect(preflight("cluster[missing]='lb2 '")).toMatchObject({ status: 0 });
   });
 
   it.each(["'cibadmin --patch '*", "'crm_simulate --simulate --live-check'"])(
@@ -209,7 +209,7 @@ echo "\${owner_of[*]}"`,
 
   it('is announced by a simulation in which a node that joins is up', () => {
     const world = moving();
-    world.call('migrate.sh', `this_node=lb1 missing_nodes='lb2 ' scratch=$STUB_WORLD\ntell_addresses`);
+    world.call('migrate.sh', `this_node=lb1 cluster[missing]='lb2 ' scratch=$STUB_WORLD\ntell_addresses`);
     expect(world.calls('crm_simulate')[0]?.words.join(' ')).toMatch(/first\.xml --node-up lb2 /);
   });
 });

@@ -291,7 +291,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     const world = partial([first, second]);
     world.call(
       'migrate.sh',
-      `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes inside_nodes='${first} ' missing_nodes='${third} '\nadd_missing_nodes`,
+      `mkdir "$WORK_DIR"\nthis_node=${first} changing=yes cluster[inside]='${first} ' cluster[missing]='${third} '\nadd_missing_nodes`,
     );
     // The plan of this call names no address for it.
     expect(world.clusterCommands()[0]).toContain(`node add ${third} addr=192.0.2.3 --start`);

@@ -220,7 +220,7 @@ describe('the notes of the nodes', () => {
 node_find_notes() { there_node_find_notes "$STUB_WORLD/$STUB_NODE/cluster"; }
 this_node=lb1 reachable_nodes=(lb1 lb2)
 find_notes
-echo "$notes_node $noted_plan"`,
+echo "\${newest[node]} \${newest[plan]}"`,
     );
     expect(output).toBe('lb2 newest\n');
   });

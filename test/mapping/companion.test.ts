@@ -194,7 +194,7 @@ describe('a secret', () => {
 
   it('is missed before anything is changed', () => {
     const script = scriptOf(plan, 'migrate.sh');
-    expect(script).toMatch(/^more_needs\+=' check_secrets'$/m);
+    expect(script).toMatch(/^hooks\[more_needs\]\+=' check_secrets'$/m);
     expect(() => putIn(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(/ has none/);
   });
 });
