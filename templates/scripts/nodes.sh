@@ -26,6 +26,7 @@ find_reachable_nodes() {
   done
 }
 
+# shellcheck disable=SC2120 # migrate.sh names none
 assume_reachable() { reachable_nodes=("$@"); } # NODE...
 
 is_reachable() { # NODE
