@@ -98,8 +98,9 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     const parameters = { ...list, arp_count: '2' };
     const mark = join(host.folder, 'state/IPaddr2-ip-VI_1.state-migrated');
     expect(call(host, 'migrate_from', parameters)).toMatchObject({ status: success, log: '' });
+    // At once: the next action is the old node's stop.
+    expect(known()).toContain(macOf(host));
     expect(addresses(host)).toHaveLength(before.length + 2);
-    await expect.poll(known, patience).toContain(macOf(host));
     await expect.poll(() => announcerOf(host)?.runs(), patience).toBe(false);
 
     // The old node has answered until it gave the address up.

@@ -91,8 +91,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       // What flaps is not back.
       host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
       host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
-      for (const name of ['eth0', 'eth1'])
-        await expect.poll(() => told(name), soon).toEqual(['0', '1', '0']);
+      for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name), soon).toEqual(['0', '1', '0']);
       await expect.poll(() => told('none'), soon).toEqual(['1', '0']);
     });
 

@@ -33,14 +33,26 @@ for entry in entries:
     place, interface = entry.split("%")
     with contextlib.suppress(OSError):
         known += [(frame, (interface, 0)) for frame in frames(place.split("/")[0], interface)]
-states = [f"{os.path.dirname(pid_file)}/{agent}-{awaited}.state" for agent in ("route", "rule")]
-ends = time.monotonic() + 20
-while awaited and not any(map(os.path.exists, states)) and time.monotonic() < ends:
-    time.sleep(0.005)
-for _ in range(int(count)):
+
+def announce():
     for frame, interface in known:
-        if read(pid_file) != str(os.getpid()):
-            sys.exit()
         with contextlib.suppress(OSError):
             wire.sendto(frame, interface)
-    time.sleep(int(interval) / 1000)
+
+# Before the agent ends: then the old node gives the addresses up, and a busy one is faster than a start of Python.
+if not awaited:
+    announce()
+parent, child = os.getpid(), os.fork()
+if child:
+    with open(pid_file, "w") as file:
+        print(child, file=file)
+    os._exit(0)
+states = [f"{os.path.dirname(pid_file)}/{agent}-{awaited}.state" for agent in ("route", "rule")]
+ends = time.monotonic() + 20
+while os.getppid() == parent or awaited and not any(map(os.path.exists, states)) and time.monotonic() < ends:
+    time.sleep(0.005)
+for number in range(0 if awaited else 1, int(count)):
+    time.sleep(min(number, 1) * int(interval) / 1000)
+    if read(pid_file) != str(os.getpid()):
+        break
+    announce()

@@ -25,13 +25,12 @@ need_numbers() { # NUMBER...
 # its number any more. Hosts listen to a request or to an answer, so that both are sent.
 announcer=$(cat parts/announce.py)
 
-# In the background; with `awaited` once that route or rule is there.
+# The first time at once, or with `awaited` when that route or rule is there; then in the background.
 announce() { # COUNT ADDRESS/LENGTH%INTERFACE...
   # A monitor that announces nothing must not end what the start has begun.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
-  "$python" -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- &
-  echo "$!" >"$pid_file"
+  "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 
 # A late announcement would take clients back from the next holder.

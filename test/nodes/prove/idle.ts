@@ -1,10 +1,11 @@
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
-import { type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { block, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { EventLog, type Report } from './event-row.ts';
+import { haproxy } from './shapes.ts';
 
 /** Of these units on lb1, in a minute in which nothing happens: milliseconds of processor time. */
-export async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
+async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
   const used = async () => {
     const told = await cluster.run('lb1', `systemctl show --value --property=CPUUsageNSec ${units}`);
     return told
@@ -19,7 +20,7 @@ export async function idleCost(cluster: LiveCluster, units: string): Promise<num
 }
 
 const links = Array.from({ length: 20 }, (_, number) => `near${number}`);
-const setup: Setup = {
+const manyLinks: Setup = {
   instances: [
     {
       name: 'VI_1',
@@ -38,18 +39,39 @@ const setup: Setup = {
   ],
 };
 
-/** What a node costs that waits, with 20 tracked links and an address on each. */
+/** As the sample of the documents: haproxy, and a check of it. */
+const sample: Setup = {
+  lines: block('vrrp_script chk', 'script "/usr/bin/killall -0 haproxy"', 'interval 2', 'user root'),
+  instances: ['192.0.2.50/24', '192.0.2.60/24'].map((address, index) => ({
+    name: `VI_${index + 1}`,
+    routerId: 51 + index,
+    addresses: [address],
+    priorities: { lb1: 150, lb2: 100 },
+    lines: block('track_script', 'chk'),
+  })),
+};
+
+/** What a node costs that waits: one of the sample pair, and one with 20 tracked links and an address on each. */
 export async function proveIdle(cluster: LiveCluster, report: Report): Promise<void> {
+  await cluster.runOnAll(haproxy);
   await cluster.runOnAll(
     links
       .map((link) => `ip link add ${link} up type veth peer name far-${link}; ip link set far-${link} up`)
       .join('\n'),
   );
-  const event = 'nothing happens, 20 tracked links';
-  await startKeepalived(cluster, setup);
-  await new EventLog(cluster, 'Keepalived', report).addIdle(event, await idleCost(cluster, 'keepalived'));
-  await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
-  await mustRun(cluster, 'lb1', 'migrate.sh');
-  const units = 'pacemaker corosync pcsd';
-  await new EventLog(cluster, 'migrated', report).addIdle(event, await idleCost(cluster, units));
+  const kinds = [
+    ['nothing happens, 20 tracked links', manyLinks],
+    ['nothing happens, the sample pair', sample],
+  ] as const;
+  for (const [event, setup] of kinds) {
+    await cluster.runOnAll('systemctl stop keepalived');
+    await startKeepalived(cluster, setup);
+    await new EventLog(cluster, 'Keepalived', report).addIdle(event, await idleCost(cluster, 'keepalived'));
+  }
+  for (const [event, setup] of [...kinds].reverse()) {
+    await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes));
+    await mustRun(cluster, 'lb1', 'migrate.sh');
+    const units = 'pacemaker corosync pcsd';
+    await new EventLog(cluster, 'migrated', report).addIdle(event, await idleCost(cluster, units));
+  }
 }

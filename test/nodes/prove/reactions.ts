@@ -3,7 +3,6 @@ import { block, type Setup, startKeepalived, waitForHolder } from '../harness/ke
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { type Amount, EventLog, type Report } from './event-row.ts';
 import { killHolder } from './failover.ts';
-import { idleCost } from './idle.ts';
 import {
   checkFails,
   checkLines,
@@ -97,12 +96,11 @@ const processEnds: PairEvent = {
   backUntold: true,
 };
 
-/** What Keepalived reacts to, and what a node costs that waits: with it and then migrated, on the same machines. */
+/** What Keepalived reacts to: with it and then migrated, on the same machines. */
 export async function proveReactions(cluster: LiveCluster, report: Report, amount: Amount): Promise<void> {
-  const run = async (side: string, units: string, events: readonly PairEvent[]) => {
+  const run = async (side: string, events: readonly PairEvent[]) => {
     const log = new EventLog(cluster, side, report);
-    const [idle, death, start] = ['nothing happens', 'the node dies', 'both nodes are switched on at once'];
-    if (amount.only.test(idle)) await log.addIdle(idle, await idleCost(cluster, units));
+    const [death, start] = ['the node dies', 'both nodes are switched on at once'];
     await repeatEvents(cluster, events, amount, [{ probed, log }]);
     if (amount.only.test(death)) await log.add(death, ...(await killHolder(cluster, amount.rounds)));
     if (amount.only.test(start)) await log.add(start, ...(await startTogether(cluster, amount.rounds)));
@@ -110,10 +108,10 @@ export async function proveReactions(cluster: LiveCluster, report: Report, amoun
   await cluster.runOnAll(makeTrackedLink);
   for (const node of cluster.nodes) await cluster.write(node, '/root/flap', flap, '755');
   await startKeepalived(cluster, setupWith(false));
-  await run('Keepalived', 'keepalived', ofBoth);
+  await run('Keepalived', ofBoth);
   await deliverBundle(cluster, 'lb1', bundleOf(setupWith(true), cluster.nodes));
   await mustRun(cluster, 'lb1', 'migrate.sh');
-  await run('migrated', 'pacemaker corosync pcsd', [...ofBoth, processEnds, standby]);
+  await run('migrated', [...ofBoth, processEnds, standby]);
 }
 
 /** As after a power failure. The addresses are away until the first answer; a second move would show as two owners. */
