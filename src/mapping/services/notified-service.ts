@@ -1,21 +1,12 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import type { NotifyScript } from '../../keepalived/node-configuration.ts';
-import { nodesInWords, primitive } from '../elements.ts';
+import { nodesInWords } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { lineOf } from '../placement/taking-back.ts';
-import {
-  type Contribution,
-  fatesOf,
-  originOf,
-  placesOf,
-  type Rule,
-  type RuleContext,
-  type RuleFate,
-} from '../rule.ts';
-import { type CalledService, type NotifiedService, scriptsOf } from './called-services.ts';
-import { withChecks } from './service.ts';
-import { notAtBoot, unitsOfService } from './unit-names.ts';
+import { fatesOf, type Rule, type RuleContext, type RuleFate } from '../rule.ts';
+import { type CalledService, scriptsOf } from './called-services.ts';
+import { serviceInWords } from './placed-service.ts';
+import { runService } from './service.ts';
 
 const name = 'notified-service';
 
@@ -24,21 +15,30 @@ export const notifiedService: Rule = {
   sentence:
     'with --manage-services, notify scripts that only start a service with the addresses and stop it without them are replaced by the service, in the group after the addresses',
   apply(context) {
+    const own = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
-      ...context.services.notified.map((service) => build(service, context)),
+      ...own.flatMap((placed) => runService(placed, context)),
       { diagnostics: context.options.manageServices ? stillStarting(context) : [] },
     ];
   },
 };
 
 /** The fate of a script that is replaced by a service of the cluster. */
-function scriptFate(
-  { event, from }: NotifyScript,
-  stopsInBackup: boolean,
-  { stopped, started, wayOut }: Readonly<Record<'stopped' | 'started' | 'wayOut', string>>,
-): RuleFate[] {
+function scriptFate({
+  script: { event, from },
+  call,
+  service,
+  group,
+  stopsInBackup,
+}: CalledService): RuleFate[] {
+  const is = `${serviceInWords(service)} is the service that it`;
+  const stopped = `${is} stopped: the cluster stops it when the addresses of ${group.id} leave the node.`;
+  const started = `${is} started: the cluster starts it where the addresses of ${group.id} are, and restarts it when it fails.`;
   if (event !== 'master') return fatesOf([from], 'equivalent', stopped);
   if (stopsInBackup) return fatesOf([from], 'equivalent', started);
+  const wayOut = service.found
+    ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml; or translate without \`--manage-services\`, and the script is run as before.`
+    : `write \`clone: true\` for ${service.name.value} in kp2pcm.yaml, without follows, remove ${call.unit} from the notify scripts, and translate again.`;
   return fatesOf(
     [from],
     'approximate',
@@ -47,75 +47,15 @@ function scriptFate(
   );
 }
 
-function build(
-  { id, unit, group, scripts, stopsInBackup, service }: NotifiedService,
-  context: RuleContext,
-): Contribution {
-  const { groups, cluster } = context;
-  const nodes = nodesInWords(groups.find((candidate) => candidate.id === group)?.nodes ?? [], cluster);
-  const lines = scripts.map(({ from }) => from);
-  const why = `runs ${unit} where the addresses of ${group} are, as its notify scripts did`;
-  const differs = stopsInBackup
-    ? ''
-    : ' In BACKUP the scripts let it continue; the cluster stops it on a node without the addresses.';
-  return {
-    resources: [
-      withChecks(
-        primitive({
-          id,
-          agent: `systemd:${unit}`,
-          // The cluster handles a failed start or monitor: that is what it is asked for. A stop that fails would otherwise
-          // block the addresses, or fence the node, where Keepalived released them. systemd itself gives a unit 90 s
-          // (DefaultTimeoutStartSec and DefaultTimeoutStopSec, systemd-system.conf(5)); an operation may not end before.
-          operations: [
-            { name: 'monitor', options: { interval: '10s', timeout: '20s' } },
-            { name: 'start', options: { timeout: '100s' } },
-            { name: 'stop', options: { timeout: '100s', 'on-fail': 'ignore' } },
-          ],
-          origin: originOf(name, 'equivalent', why, lines),
-        }),
-        service,
-        context,
-      ),
-    ],
-    groupMembers: [{ group, place: 'after addresses', members: [id] }],
-    manualSteps: [
-      {
-        title: `Leave ${unit} to the cluster`,
-        // Twice active, it would be stopped on both nodes and started on one: `multiple-active` of Pacemaker is stop_start.
-        instruction: `Verify with \`systemctl is-active ${unit}\` that it runs only on the node that has the addresses, stop it on all others, and ${notAtBoot(unit, nodes)}: Pacemaker takes over the running service, and systemd must not start it too. If it runs on two nodes, it is restarted when maintenance mode ends. Anything else that restarts it (timers, Restart= in the unit, updates) conflicts with the cluster.`,
-        when: 'before',
-        from: placesOf(lines),
-      },
-    ],
-    fates: scripts.flatMap((script) =>
-      scriptFate(script, stopsInBackup, {
-        stopped: `The cluster stops ${id} before the addresses of ${group} leave.`,
-        started: `${id} is the service that it started: the cluster starts it after the addresses of ${group}, and restarts it when it fails; after three failures ${group} moves. Keepalived did not monitor it.`,
-        wayOut: `remove ${unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml; or translate without \`--manage-services\`, and the script is run as before.`,
-      }),
-    ),
-    diagnostics: [
-      report(pacemakerFindings.serviceFollows, {
-        summary: `the notify scripts of ${group} become the service ${unit}`,
-        detail: `Pacemaker runs systemd:${unit} in the group, after the addresses. It is restarted after a failure, the group moves after three, and a move waits until it has stopped; Keepalived only ran the scripts.${differs}`,
-        at: scripts[0]?.from.directive.span,
-        help: `disable ${unit} in systemd on ${nodes}, without stopping it`,
-      }),
-    ],
-  };
-}
-
 /** The first script of each service that scripts still start, unless another message is about it. */
-function stillStarting({ groups, services, options }: RuleContext): Diagnostic[] {
-  const own = new Set(options.companion?.services.flatMap(unitsOfService));
+function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
+  const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
   const starting = groups.flatMap((group) =>
     scriptsOf(group).flatMap(({ script, call }) =>
       script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
     ),
   );
   return [...groupedBy(starting, ({ unit }) => unit)].flatMap(([unit, [{ script, group }]]) => {
-    if (services.notified.some((service) => service.unit === unit)) return [];
     if (services.called.some((call) => call.script === script && (call.isLeft || call.isAgainst))) return [];
     const check = services.waitingFor(unit, group.id)?.name;
     const [detail, help] = own.has(unit)
@@ -145,20 +85,14 @@ function stillStarting({ groups, services, options }: RuleContext): Diagnostic[]
 export const coveredScript: Rule = {
   name: 'covered-script',
   sentence:
-    'a notify script that only starts or stops a service which kp2pcm.yaml runs with the same addresses is replaced by that service',
+    'a notify script that only starts or stops a service which the cluster runs with the same addresses is replaced by that service',
   apply({ services: { called }, cluster }) {
     const replaced = called.filter(({ isLeft }) => isLeft);
     const against = called.filter(({ isAgainst }) => isAgainst);
     // Nodes that share a file share the line.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
     return {
-      fates: replaced.flatMap(({ script, call, service: { name }, group, stopsInBackup }) =>
-        scriptFate(script, stopsInBackup, {
-          stopped: `${name.value} of kp2pcm.yaml is the service that it stopped: the cluster stops it when the addresses of ${group.id} leave the node.`,
-          started: `${name.value} of kp2pcm.yaml is the service that it started: the cluster starts it where the addresses of ${group.id} are, and restarts it when it fails.`,
-          wayOut: `write \`clone: true\` for ${name.value} in kp2pcm.yaml, without follows, remove ${call.unit} from the notify scripts, and translate again.`,
-        }),
-      ),
+      fates: replaced.flatMap(scriptFate),
       diagnostics: [
         ...[...groupedBy(replaced, ({ service }) => service).values()].map(([first]) =>
           leftToService(first, nodesInWords(first.group.nodes, cluster)),
@@ -172,7 +106,7 @@ export const coveredScript: Rule = {
 function leftToService({ script, call, service: { name }, group }: CalledService, nodes: string): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
-    detail: `kp2pcm.yaml runs it with the addresses of ${group.id}, so these scripts are no longer run. It is restarted after a failure, and a move waits until it has stopped; Keepalived only ran the scripts.`,
+    detail: `The cluster runs it with the addresses of ${group.id}, so these scripts are no longer run. It is restarted after a failure, and a move waits until it has stopped; Keepalived only ran the scripts.`,
     at: script.from.directive.span,
     help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the node with the addresses`,
   });
