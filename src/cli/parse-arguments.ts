@@ -154,4 +154,4 @@ Example:
 ${examples.split('\n', 1)}
 
 More options: ${[...unlisted].map((flags) => flags.split(' ')[0]).join(', ')} (see docs/usage.md or the man page)
-Exit codes: 0 done, 1 differs, 2 wrong use, 3 not translatable, 4 pcs missing or failed, 70 bug`;
+Exit codes: 0 done, 1 differs, 2 wrong use, 3 not translatable, 4 tool missing or failed, 70 bug`;

@@ -1,11 +1,13 @@
 import { visibleJson } from '../shell/visible-text.ts';
-import type { ReportedDifference, ToolVersions, VerificationReport } from './report.ts';
+import type { ReportedDifference, VerificationReport } from './report.ts';
 
 export const verifyFormats = ['text', 'json', 'junit'] as const;
 
 /** The report of a verification in the wanted format, by default as text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  if (format === 'json') return visibleJson({ ...report, notCompared: undefined });
+  // kp2pcm.verify/1 requires the key pcs.
+  const tools = { pcs: 'not used', ...report.tools };
+  if (format === 'json') return visibleJson({ ...report, tools, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
 }
 
@@ -21,7 +23,7 @@ function renderText(report: VerificationReport): string {
     ? agreement
     : `${inNumbers(unannounced.length, 'difference')} that no message announces`;
   const lines = [
-    `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared: ${verdict} (${versions(tools)})`,
+    `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared: ${verdict} (Pacemaker ${tools.Pacemaker})`,
     pairsLeftOut > 0 &&
       `not simulated: ${inNumbers(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
     leftOut.length > 0 && `not compared, since their addresses are in other groups: ${leftOut.join(', ')}`,
@@ -52,12 +54,6 @@ function inLines({ sentence, announced, codes, lines, fates, scenarios }: Report
   return `\n${[`${title}: ${sentence}`, ...said].join('\n   ')}`;
 }
 
-function versions(tools: ToolVersions): string {
-  return Object.entries(tools)
-    .map(([name, version]) => `${name} ${version}`)
-    .join(', ');
-}
-
 function inNumbers(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
@@ -65,7 +61,7 @@ function inNumbers(count: number, what: string): string {
 /** One test case for each difference, or a single one that passed. Announced differences pass, with a note. */
 function renderJunit({ differences, scenarios, compared, tools }: VerificationReport): string {
   const failures = differences.filter(({ announced }) => !announced).length;
-  const summary = `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared, ${versions(tools)}`;
+  const summary = `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared, Pacemaker ${tools.Pacemaker}`;
   const testCase = (name: string, body: string) =>
     `    <testcase classname="kp2pcm verify" name="${escaped(name)}">${body}</testcase>`;
   const cases = differences.map(({ sentence, announced, codes, lines }) => {

@@ -5,9 +5,6 @@ import type { Difference, Verification } from './compare.ts';
 import { linesOf, placesOf } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
-/** Tools with their versions, as they print them. */
-export type ToolVersions = Readonly<Record<string, string>>;
-
 /** A kind of difference as reports show it. */
 export interface ReportedDifference {
   readonly group: string;
@@ -33,7 +30,8 @@ export interface VerificationReport {
   readonly pairsLeftOut: number;
   readonly compared: number;
   readonly seed: number;
-  readonly tools: ToolVersions;
+  /** The version, as crm_simulate prints it. */
+  readonly tools: { readonly Pacemaker: string };
   readonly leftOut: readonly string[];
   /** Absent if there are none. */
   readonly neverStarted?: readonly string[];

@@ -63,7 +63,7 @@ Architecture: ${debianNames[processor]}
 Maintainer: ${contact}
 Installed-Size: ${Math.ceil(statSync(join(tree, 'usr/bin/kp2pcm')).size / 1024)}
 Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6
-Suggests: pcs, pacemaker-cli-utils, resource-agents
+Suggests: pacemaker-cli-utils
 Section: admin
 Priority: optional
 Description: translate keepalived.conf into a Pacemaker migration

@@ -1,21 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
-import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { configuration, useWorkplace } from '../cli/cli-run.ts';
 import { requireTool } from '../require-tool.ts';
 
 const place = useWorkplace();
-const ready = ['pcs', 'crm_simulate', 'crm_verify', 'cibadmin'].every(requireTool);
+const ready = ['crm_simulate', 'crm_verify'].every(requireTool);
 const usual = process.env as Readonly<Record<string, string>>;
 
-/** A pcs that passes on to the real one whatever a pattern of the shell does not catch. */
-function layPcs(pattern: string, instead: string): Readonly<Record<string, string>> {
-  const real = execFileSync('sh', ['-c', 'command -v pcs'], { encoding: 'utf8' }).trim();
-  place.write({
-    'bin/pcs': `#!/bin/sh\nreal=${real}\ncase "$*" in ${pattern}) ${instead};; *) exec "$real" "$@";; esac\n`,
-  });
-  chmodSync(place.path('bin/pcs'), 0o755);
+/** Programs of the shell in place of the installed ones, which they have as `$real`. */
+function lay(programs: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  for (const [name, text] of Object.entries(programs)) {
+    const real = execFileSync('sh', ['-c', `command -v ${name} || :`], { encoding: 'utf8' }).trim();
+    place.write({ [`bin/${name}`]: `#!/bin/sh\nreal=${real}\n${text}\n` });
+    chmodSync(place.path(`bin/${name}`), 0o755);
+  }
   return { ...usual, PATH: `${place.path('bin')}:${usual['PATH']}` };
 }
 
@@ -26,21 +25,18 @@ const verify = (words: readonly string[] = [], options: Parameters<typeof place.
   place.kp2pcm(['verify', '--scenarios', '5', ...words, 'lb1.conf', 'lb2.conf'], { env: usual, ...options });
 
 describe.skipIf(!ready)('kp2pcm verify', () => {
-  it('says in one line that all agree, takes its progress away, and names a unit that this machine does not have', async () => {
+  it('says in one line that all agree, takes its progress away, and needs neither pcs nor the units', async () => {
     const check = 'vrrp_script web {\nscript "systemctl is-active kp2pcm-no-such-unit"\n}\n';
     const tracking = (priority: number) =>
       check +
       configuration(priority).replace(/virtual_router_id/, 'track_script {\nweb\n}\n  virtual_router_id');
     writePair(tracking(150), tracking(100));
-    const { exitCode, stdout, stderr } = await verify(['--manage-services'], { terminal: true });
+    const env = lay({ pcs: 'exit 1', cibadmin: 'exit 1' });
+    const { exitCode, stdout, stderr } = await verify(['--manage-services'], { env, terminal: true });
     expect(stdout).toMatch(
-      /^\d+ scenarios, \d+ states compared: Keepalived and Pacemaker run .* \(pcs \d\S+, Pacemaker \d\S+\)\nnot simulated: \d+ sequences of two events; --scenarios \d+ simulates all\n$/,
-    );
-    expect(stripVTControlCharacters(stderr)).toMatch(
-      /note\[KP336\]: systemd:kp2pcm-no-such-unit is not installed here/,
+      /^\d+ scenarios, \d+ states compared: Keepalived and Pacemaker run .* \(Pacemaker \d\S+\)\nnot simulated: \d+ sequences of two events; --scenarios \d+ simulates all\n$/,
     );
     expect(stderr).not.toContain('KP423');
-    expect(stderr).toMatch(/pcs: command 1 of \d+/);
     expect(stderr).toMatch(/crm_simulate: scenario 5 of \d+/);
     expect(stderr).toContain('\r\u001b[K');
     expect(exitCode).toBe(0);
@@ -49,10 +45,10 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
   it('ends with 1 and tells the shortest sequence and the lines at a difference that nothing announces', async () => {
     writePair();
     // Each node has the scores of the other.
-    const env = layPcs(
-      "*' prefers '*",
-      'f=$2; shift 5; exec "$real" -f "$f" constraint location VI_1 prefers lb1=100 lb2=150',
-    );
+    const swap = 's/node="lb1"/node="other"/; s/node="lb2"/node="lb1"/; s/node="other"/node="lb2"/';
+    const env = lay({
+      crm_simulate: `case $2 in */state-0.xml) grep -q lrm_rsc_op "$2" || sed -i '${swap}' "$2";; esac; exec "$real" "$@"`,
+    });
     const { exitCode, stdout } = await verify([], { env });
     expect(stdout).toMatch(/ that no message announces/);
     expect(stdout).toMatch(
@@ -62,11 +58,26 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     expect(exitCode).toBe(1);
   });
 
+  it.each([
+    ['2.1.10', 'stonith-enabled'],
+    ['3.0.1', 'stonith-enabled'],
+    ['3.0.2', 'fencing-enabled'],
+    ['3.0.10', 'fencing-enabled'],
+  ])('gives Pacemaker %s the property of fencing as %s, and no comment', async (version, name) => {
+    writePair();
+    const env = lay({
+      crm_simulate: `echo Pacemaker ${version}`,
+      crm_verify: `grep -oE '<!--| name="[a-z]*-enabled"' "$2" >&2; exit 1`,
+    });
+    const { stderr } = await verify(['--diagnostics', 'json'], { env });
+    expect(stderr).toContain(`cib.xml: name=\\"${name}\\""`);
+  });
+
   it('ends with 4 and the words of a program that fails', async () => {
     writePair();
-    const env = layPcs("*' create '*", 'echo "no such agent" >&2; exit 1');
+    const env = lay({ crm_verify: 'echo "not valid" >&2; exit 78' });
     const { exitCode, stdout, stderr } = await verify([], { env });
-    expect(stderr).toMatch(/KP423[\s\S]*no such agent/);
+    expect(stderr).toMatch(/KP423[\s\S]*not valid/);
     expect(stdout).toBe('');
     expect(exitCode).toBe(4);
   });

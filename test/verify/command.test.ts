@@ -15,7 +15,7 @@ describe('kp2pcm verify without its tools', () => {
       env: { PATH: '/nowhere' },
     });
     expect(stderr).toMatch(/KP422/);
-    expect(stderr).toMatch(/apt-get install pcs pacemaker-cli-utils resource-agents/);
+    expect(stderr).toMatch(/apt-get install pacemaker-cli-utils/);
     expect(stdout).toBe('');
     expect(exitCode).toBe(4);
   });

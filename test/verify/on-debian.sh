@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the project's own verification on the pcs and Pacemaker of Debian releases, each in a root that debootstrap makes:
+# Runs the project's own verification on the Pacemaker of Debian releases, each in a root that debootstrap makes:
 #   on-debian.sh [RELEASE…] [-- FIXTURE|FOLDER…]
 # Without a release: bullseye bookworm trixie. What follows -- goes to npm run verify:fixtures, which takes all fixtures
 # without it; SCENARIOS (a number) is for that, too. All of it takes more than an hour.
@@ -20,20 +20,19 @@ if ((${#releases[@]} == 0)); then releases=(bullseye bookworm trixie); fi
 
 make_root() { # RELEASE
   local root=$ROOTS/$1
-  if [[ -e $root/usr/sbin/pcs ]]; then return 0; fi
+  if [[ -e $root/usr/sbin/crm_simulate ]]; then return 0; fi
   debootstrap --variant=minbase "$1" "$root" "$MIRROR"
   printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
   chmod +x "$root/usr/sbin/policy-rc.d"
   chroot "$root" apt-get update -q
-  DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -q -y --no-install-recommends \
-    pcs pacemaker-cli-utils resource-agents
+  DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -q -y --no-install-recommends pacemaker-cli-utils
 }
 
 # Small programs of the same names that ask the root's. The folder for temporary files is the same inside and outside.
 make_stubs() { # RELEASE FOLDER
   local name
   mkdir -p "$2/bin" "$ROOTS/$1$2/files"
-  for name in pcs crm_simulate crm_verify cibadmin; do
+  for name in crm_simulate crm_verify; do
     printf '#!/bin/sh\nexec chroot %q %s "$@"\n' "$ROOTS/$1" "$name" >"$2/bin/$name"
     chmod +x "$2/bin/$name"
   done

@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CrmSimulation } from '../../src/cli/verify/crm-simulation.ts';
+import { CrmSimulation, cibFor } from '../../src/cli/verify/crm-simulation.ts';
 import { programRunner } from '../../src/cli/verify/run-program.ts';
-import { configurationXml } from '../../src/emit/cib.ts';
+import { cibXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import { Comparison, type VerificationSubject } from '../../src/verify/compare.ts';
@@ -71,8 +71,7 @@ class ComparedScheduler implements Scheduler {
 }
 
 /**
- * What `kp2pcm verify` does, with the CIB that a test holds to be pcs's own instead of pcs. The model of Pacemaker must say the
- * same at every step.
+ * What `kp2pcm verify` does. The model of Pacemaker must say the same at every step.
  *
  * @param tested another plan than the subject's own, to see the effect of a mistake
  */
@@ -83,10 +82,8 @@ export async function playScenarios(
 ): Promise<VerificationReport> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-verify-'));
   try {
-    const empty = execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' });
-    const cib = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
-      configurationXml(tested).join('\n'),
-    );
+    const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
+    const cib = cibFor(version, cibXml(tested));
     const real = new CrmSimulation(cib, subject, { run: programRunner(process.env), directory: folder });
     const scheduler = new ComparedScheduler(real, new PlacementModel(subject, tested));
     const report = await playWith(scheduler, subject, scenarios);
@@ -114,7 +111,7 @@ async function playWith(
   const comparison = new Comparison(subject, scheduler);
   await comparison.playMinority();
   await comparison.playAll(scenarios, availableParallelism());
-  return reportOf(comparison.result(), { seed: 1, tools: {}, pairsLeftOut: 0 });
+  return reportOf(comparison.result(), { seed: 1, tools: { Pacemaker: '' }, pairsLeftOut: 0 });
 }
 
 /** The differences that nothing announces, as the command would tell them. */

@@ -17,7 +17,7 @@ const reported = async (lb1: string, lb2: string, tested = lb1) => {
   const other = translateNodes({ lb1: tested, lb2 }).plan;
   if (!subject || !other) throw new Error('no plan');
   const report = await playScores(subject, someScenarios(subject, 10), other);
-  return { ...report, tools: { pcs: '0.11.5', Pacemaker: '2.1.5' } };
+  return { ...report, tools: { Pacemaker: '2.1.5' } };
 };
 
 const [better, lesser] = [configuration(150), configuration(100)];
@@ -55,7 +55,7 @@ describe('the report of a verification', () => {
       lb2: configuration(100, fault),
     });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
-    const tools = { pcs: '0.11.5', Pacemaker: '2.1.5' };
+    const tools = { Pacemaker: '2.1.5' };
     const report = reportOf(equal, { seed: 1, pairsLeftOut: 0, tools, diagnostics });
     validate(JSON.parse(renderVerification(report, 'json')));
     expect(validate.errors ?? []).toEqual([]);
@@ -71,7 +71,7 @@ describe('the report of a verification', () => {
     const report = reportOf(equal, {
       seed: 1,
       pairsLeftOut: 0,
-      tools: { pcs: '0.11.5', Pacemaker: '2.1.5' },
+      tools: { Pacemaker: '2.1.5' },
       diagnostics,
     });
     expect(validate(JSON.parse(renderVerification(report, 'json')))).toBe(true);

@@ -1,5 +1,5 @@
 /**
- * npm run verify:fixtures [-- FIXTURE|FOLDER…]: `kp2pcm verify` with the real pcs over all fixtures of the project, or over
+ * npm run verify:fixtures [-- FIXTURE|FOLDER…]: `kp2pcm verify` over all fixtures of the project, or over
  * those that begin so (`pairs/`), or over folders of which each holds the configurations of a cluster. SCENARIOS in
  * the environment is how many. Ends with 1 if a difference is not announced.
  */

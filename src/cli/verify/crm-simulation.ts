@@ -26,6 +26,16 @@ interface Change {
 }
 
 /**
+ * cib.xml as migrate.sh would load it into this version of Pacemaker. From 3.0.2 on crm_verify fails on the old name of the
+ * property of fencing. The comments go, since they quote the configuration, and the simulation finds elements by their text.
+ */
+export function cibFor(version: string, cib: string): string {
+  const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
+  const isRenamed = version.localeCompare('3.0.2', 'en', { numeric: true }) >= 0;
+  return isRenamed ? bare.replace(' name="stonith-enabled"', ' name="fencing-enabled"') : bare;
+}
+
+/**
  * A cluster in crm_simulate: CIB files whose status the scheduler carries on from state to state. Nothing runs but the
  * scheduler: neither agents nor root are needed. A state that was reached before is not simulated again.
  */
@@ -37,7 +47,7 @@ export class CrmSimulation implements Scheduler {
   private readonly states = new Map<string, Promise<SimulatedState>>();
 
   /**
-   * @param cib the configuration, without a status
+   * @param cib the configuration; its nodes and its status are replaced
    * @param place how programs are run, and where files may lie
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
