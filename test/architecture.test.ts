@@ -89,7 +89,9 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   diagnostics: ['shell', 'verify', 'mapping', 'cluster', 'companion', 'keepalived', 'grammar'],
   // The election against a plan; who runs Pacemaker's scheduler is a matter of the command line.
   verify: ['shell', 'plan', 'keepalived', 'grammar'],
+  // The report asks the model of Pacemaker's scores where a group runs.
   emit: [
+    'verify',
     'plan',
     'mapping',
     'cluster',

@@ -1,8 +1,8 @@
 import { listAgent, migratingAgent, migratingIn } from '../plan/address-forms.ts';
 import type { Plan, PlanAddress, PlanInstance } from '../plan/plan.ts';
 import { visibleLine } from '../shell/visible-text.ts';
+import { usualNode } from '../verify/placement-model.ts';
 import { withLaterNames } from './group-names.ts';
-import { withUsualScores } from './usual-scores.ts';
 
 /** An address in its group. */
 interface Member {
@@ -15,15 +15,15 @@ interface Member {
  * What becomes of each address when migrate.sh changes a running cluster in normal operation, in the words of migrate.sh:
  * a line for each that changes, and one for all that stay.
  */
-export function addressChanges(earlier: Plan, later: Plan): string[] {
-  const [before, after] = [withLaterNames(earlier, later), later].map(withUsualScores) as [Plan, Plan];
+export function addressChanges(earlier: Plan, after: Plan): string[] {
+  const before = withLaterNames(earlier, after);
   const [old, fresh] = [membersOf(before), membersOf(after)];
   const formerOnes = formersOf(fresh, old);
   const kept = new Set([...formerOnes.values()].map(({ address }) => address));
   const nodes = new Map(
     after.instances.map((instance) => {
       const formers = instance.addresses.flatMap((address) => formerOnes.get(address) ?? []);
-      return [instance, nodeOf(instance, ownerOf(instance, formers))];
+      return [instance, usualNode(after, instance, ownerOf(instance, formers))];
     }),
   );
   const staying: string[] = [];
@@ -37,7 +37,7 @@ export function addressChanges(earlier: Plan, later: Plan): string[] {
   const removed = old
     .filter(({ address }) => !kept.has(address))
     .map((member) => {
-      const node = nodeOf(member.instance);
+      const node = usualNode(before, member.instance);
       return `${nameOf(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
     });
   const stay = staying.length === 0 ? [] : [`where they are, without a break: ${staying.join(' ')}`];
@@ -82,25 +82,17 @@ function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | 
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
-  for (const { instance } of sorted) {
-    const node = nodeOf(instance);
+  for (const { plan, instance } of sorted) {
+    const node = usualNode(plan, instance);
     if (node !== undefined) votes.set(node, (votes.get(node) ?? 0) + 1);
   }
   return [...votes].sort(([, a], [, b]) => b - a)[0]?.[0];
 }
 
-/** Where a group runs that was on `owner`; undefined if several nodes are equally good. */
-function nodeOf({ nodes, preempts }: PlanInstance, owner?: string): string | undefined {
-  const highest = Math.max(...nodes.map(({ score }) => score));
-  const best = nodes.filter(({ score }) => score === highest);
-  const stays = (preempts ? best : nodes).some(({ node }) => node === owner);
-  return stays ? owner : best.length === 1 ? best[0]?.node : undefined;
-}
-
 /** What happens to an address that both plans have; nothing if it stays as it is. */
 function changeOf(former: Member, now: Member, later: string | undefined): string | undefined {
   const name = nameOf(now);
-  const node = nodeOf(former.instance);
+  const node = usualNode(former.plan, former.instance);
   const { group } = now.instance;
   const regrouped =
     former.instance.group === group ? '' : `it now belongs to ${group}, before to ${former.instance.group}`;

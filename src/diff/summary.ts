@@ -1,13 +1,13 @@
 import { reportChecks } from '../emit/report-checks.ts';
-import { holderOf, listOf, reportAddresses } from '../emit/report-instances.ts';
+import { listOf, reportAddresses } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { Fate, FateKind, Plan, PlanInstance } from '../plan/plan.ts';
 import { secondsInWords } from '../plan/seconds-in-words.ts';
 import { visibleLine } from '../shell/visible-text.ts';
+import { usualNode } from '../verify/placement-model.ts';
 import type { PlanChange } from './compare-plans.ts';
 import { changedFailovers } from './failovers.ts';
 import { groupNames, withLaterNames } from './group-names.ts';
-import { withUsualScores } from './usual-scores.ts';
 
 /** A reviewer reads no more of them. */
 const mostSentences = 10;
@@ -27,7 +27,7 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
     aboutNodes(before, after),
     aboutAssumedNodes(after),
     aboutNames(before, after),
-    aboutGroups(withUsualScores(former), withUsualScores(after)),
+    aboutGroups(former, after),
     aboutChecks(former, after),
     aboutFirstReports(before, after),
     aboutTimes(before, after),
@@ -114,10 +114,13 @@ function aboutGroups(before: Plan, after: Plan): Said {
   return {
     changed: after.instances.flatMap((now) => {
       const former = formerOnes.get(now.group);
-      if (!former) return [holderInWords(now, former)];
+      const holder = usualNode(after, now);
+      if (!former)
+        return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
+      const old = usualNode(before, former);
       return [
-        ...(holderOf(now) === holderOf(former) ? [] : [holderInWords(now, former)]),
-        ...prioritiesInWords(now, former),
+        ...(holder === old ? [] : [holderInWords(now, holder, old)]),
+        ...prioritiesInWords(now, former, holder === old ? holder : undefined),
         ...(now.preempts === former.preempts
           ? []
           : now.preempts
@@ -128,26 +131,22 @@ function aboutGroups(before: Plan, after: Plan): Said {
   };
 }
 
-function holderInWords(now: PlanInstance, former?: PlanInstance): string {
-  const holder = holderOf(now);
-  if (!former)
-    return `The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`;
-  const old = holderOf(former);
+function holderInWords(now: PlanInstance, holder?: string, old?: string): string {
   const before = old === undefined ? 'before it preferred no node' : `before on ${old}`;
   if (holder === undefined) return `${now.group} now prefers no node: the scores are equal, ${before}.`;
   if (now.preempts) return `${now.group} is now active on ${holder}, ${before}.`;
   return `${now.group} now prefers ${holder}, but does not return to it by itself.`;
 }
 
-function prioritiesInWords(now: PlanInstance, former: PlanInstance): string[] {
+/** @param staysOn the node that has the group before and after */
+function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
   const changed = now.nodes.flatMap(({ node, priority }) => {
     const earlier = former.nodes.find((ranked) => ranked.node === node)?.priority;
     const isKnown = priority !== undefined && earlier !== undefined;
     return isKnown && earlier !== priority ? [`${priority} on ${node} (before ${earlier})`] : [];
   });
   if (changed.length === 0) return [];
-  const holder = holderOf(now);
-  const stays = holder !== undefined && holder === holderOf(former) ? `; it stays active on ${holder}` : '';
+  const stays = staysOn === undefined ? '' : `; it stays active on ${staysOn}`;
   return [`The priority of ${now.group} is now ${listOf(changed)}${stays}.`];
 }
 

@@ -1,6 +1,7 @@
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { holderOf, listOf } from './report-instances.ts';
+import { usualNode } from '../verify/placement-model.ts';
+import { listOf } from './report-instances.ts';
 import { requiredBy } from './script-needs.ts';
 
 const sourceWords = { file: 'file', environment: 'variable' } as const;
@@ -44,10 +45,11 @@ function reachInWords(nodes: Plan['nodes']): string {
 }
 
 /** The node with most of the addresses: what happens to them there needs no ssh. */
-function nodeToRunOn({ nodes, instances }: Plan): string {
+function nodeToRunOn(plan: Plan): string {
+  const { nodes, instances } = plan;
   const held = (name: string) =>
     instances.reduce(
-      (sum, instance) => sum + (holderOf(instance) === name ? instance.addresses.length : 0),
+      (sum, instance) => sum + (usualNode(plan, instance) === name ? instance.addresses.length : 0),
       0,
     );
   const [first] = [...nodes].sort((one, other) => held(other.name) - held(one.name));

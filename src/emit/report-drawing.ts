@@ -3,7 +3,7 @@ import { displayWidth } from '../diagnostics/display-width.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/visible-text.ts';
-import { holdersOf } from './report-instances.ts';
+import { usualNodes } from '../verify/placement-model.ts';
 
 /** Columns of a line, and of the text in a box. */
 const pageColumns = 100;
@@ -62,7 +62,7 @@ function instanceLines(instance: PlanInstance, node: string, plan: Plan): string
   const inside = membersOf(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
-  const holders = holdersOf(instance);
+  const holders = usualNodes(plan, instance);
   if (holders.includes(node)) return [`${holders.length > 1 ? '?' : '*'} ${title}`, ...inside];
   return [title && `  ${title}`, ...inside.map(() => '')];
 }

@@ -3,34 +3,37 @@ import { migratingIn } from '../plan/address-forms.ts';
 import { pauseFactor, restMs, tokenFactor } from '../plan/link-timers.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode } from '../plan/plan.ts';
 import { secondsInWords } from '../plan/seconds-in-words.ts';
+import { usualNode, usualNodes, usualRanking } from '../verify/placement-model.ts';
 
 /** Each instance or sync group: where it runs, and with which addresses. */
-export function reportInstances({
-  instances,
-  nodes,
-  followed = [],
-}: Pick<Plan, 'instances' | 'nodes' | 'followed'>) {
-  const names = nodes.map(({ name }) => name);
+export function reportInstances(plan: Plan) {
+  const { instances, followed = [] } = plan;
   const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
   return instances.map((instance) => ({
     group: instance.group,
     keepalived: nameInWords(instance),
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
-      : placementInWords(instance, names),
+      : placementInWords(plan, instance),
     addresses: reportAddresses({ instances: [instance] }),
   }));
 }
 
 /** `lb1 (priority 150), otherwise lb2 (100), and returns to lb1 when that is back`. */
-function placementInWords(instance: PlanInstance, names: readonly string[]): string {
-  const holders = holdersOf(instance);
-  const [first, ...others] = [...instance.nodes].sort((one, other) => other.score - one.score);
+function placementInWords(plan: Plan, instance: PlanInstance): string {
+  const names = plan.nodes.map(({ name }) => name);
+  const holders = usualNodes(plan, instance);
+  const [first, ...others] = usualRanking(plan, instance);
   const spare = others.filter(({ node }) => !holders.includes(node));
   const never = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
   const either = names.length === 2 ? 'either node' : `one of ${listOf(holders)}`;
+  // The priorities alone would give another order.
+  const isByWeights = others.some(
+    ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
+  );
+  const why = isByWeights ? ', plus the weights of checks' : '';
   return [
-    `${holders.length > 1 ? either : holders[0]} (priority ${priorityInWords(first)})`,
+    `${holders.length > 1 ? either : holders[0]} (priority ${priorityInWords(first)}${why})`,
     ...(spare.length > 0
       ? [`otherwise ${spare.map((holder) => `${holder.node} (${priorityInWords(holder)})`).join(', ')}`]
       : []),
@@ -52,17 +55,6 @@ function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly stri
       ? 'and stays there while the priorities are equal'
       : `and returns to ${holders[0]} when that is back`,
   ];
-}
-
-/** Where the group runs in normal operation: on the node with the highest score; undefined if several have it. */
-export function holderOf(instance: PlanInstance): string | undefined {
-  const [holder, ...others] = holdersOf(instance);
-  return others.length === 0 ? holder : undefined;
-}
-
-export function holdersOf({ nodes }: PlanInstance): string[] {
-  const best = Math.max(...nodes.map(({ score }) => score));
-  return nodes.filter(({ score }) => score === best).map(({ node }) => node);
 }
 
 /** What the id of the group does not say: `sync group of VI_1, VI_2; VRID 51, 52`. */
@@ -150,8 +142,9 @@ export function reportFailover({ cluster, instances }: Pick<Plan, 'cluster' | 'i
  * The usual name of a cluster's layout: how many nodes are active, how many are standby, and whether a group returns to a
  * repaired node.
  */
-export function clusterShape({ nodes, instances }: Pick<Plan, 'nodes' | 'instances'>): string {
-  const holders = instances.map(holderOf);
+export function clusterShape(plan: Plan): string {
+  const { nodes, instances } = plan;
+  const holders = instances.map((instance) => usualNode(plan, instance));
   // With equal scores the active node is not known.
   if (holders.includes(undefined) || instances.some((instance) => instance.nodes.length < 2)) return '';
   const able = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));

@@ -5,6 +5,7 @@ import { adjustmentOf } from '../keepalived/election/effective-priority.ts';
 import { contentsOf } from '../plan/contents.ts';
 import { attributeName, attributePrefixes } from '../plan/element-ids.ts';
 import type { Place, Plan, Primitive } from '../plan/plan.ts';
+import type { Attributes } from './cib-status.ts';
 
 /** A node attribute that an agent of the plan sets, and the tracked object that it reports, if there is one. */
 export interface WatchedAttribute {
@@ -32,6 +33,8 @@ const written: Readonly<Record<string, Writes>> = {
   'ocf:kp2pcm:track-process': oneIfBad,
   'ocf:heartbeat:ethmonitor': oneIfGood,
   'ocf:pacemaker:ping': oneIfGood,
+  // The final state is compared: by then no node waits any more.
+  'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
     const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
     const adjustment = adjustmentOf(file, value);
@@ -58,17 +61,29 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
     if (attribute === undefined) return [];
     const nodes = nodesOf(resource, plan);
     const noticedWithinMs = noticing(resource);
-    // The final state is compared: by then no node waits any more.
-    if (agent === 'ocf:kp2pcm:preempt-delay') return { attribute, nodes, noticedWithinMs, writes: () => '0' };
     const writes = written[agent];
-    const object = writes && objectOf(resource, objects);
+    if (!writes) return [];
+    const object = objectOf(resource, objects);
     // Its agent never sees a failure.
-    if (object && isAlwaysGood(object, objects))
+    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysGood(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
       ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
       : [];
   });
+}
+
+/** The attributes of each node while every check passes and every file contains 0. */
+export function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
+  const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
+  for (const resource of contentsOf(plan).primitives) {
+    const { agent, attributes } = resource;
+    const value = written[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
+    if (value === undefined) continue;
+    const nodes = nodesOf(resource, plan);
+    for (const [node, own] of byNode) if (nodes.includes(node)) own[attributes['name'] ?? ''] = value;
+  }
+  return byNode;
 }
 
 function noticing({ agent, attributes, operations }: Primitive): WatchedAttribute['noticedWithinMs'] {
@@ -149,7 +164,7 @@ export function attributesOn(
   watched: readonly WatchedAttribute[],
   node: string,
   conditions: Conditions,
-): Readonly<Record<string, string>> {
+): Attributes {
   const { away, unusual } = conditions;
   return Object.fromEntries(
     watched

@@ -1,8 +1,14 @@
+import { groupedBy } from '../../grammar/source/grouped.ts';
 import { type ClusterEvent, type Conditions, usualConditions } from '../keepalived/election/conditions.ts';
-import type { Constraint, Group, Plan } from '../plan/plan.ts';
+import type { Constraint, Group, Plan, PlanInstance, Resource } from '../plan/plan.ts';
 import type { Attributes } from './cib-status.ts';
 import type { VerificationSubject } from './compare.ts';
-import { attributesOn, type WatchedAttribute, watchedAttributes } from './node-attributes.ts';
+import {
+  attributesOn,
+  usualAttributes,
+  type WatchedAttribute,
+  watchedAttributes,
+} from './node-attributes.ts';
 import type { PacemakerState, Placement, Scheduler } from './placement.ts';
 import { mostChanges, RunningServices } from './running-services.ts';
 
@@ -90,7 +96,7 @@ export class PlacementModel implements Scheduler {
         const [holder] = before.get(group.id)?.nodes ?? [];
         return [
           group.id,
-          new Map(nodes.map((node) => [node.name, this.scoresOf(group, node, node.name === holder)])),
+          new Map(nodes.map((node) => [node.name, scoresOf(this.plan, group, node, node.name === holder)])),
         ];
       }),
     );
@@ -98,8 +104,8 @@ export class PlacementModel implements Scheduler {
       const places = nodes
         .map((node) => ({
           name: node.name,
-          sum: (scores.get(group.id)?.get(node.name) ?? []).reduce((sum, score) => sum + score, 0),
-          broken: group.members.findIndex((id) => this.hasFailed(id, node.attributes)),
+          sum: sumOf(scores.get(group.id)?.get(node.name) ?? []),
+          broken: group.members.findIndex((id) => hasFailed(this.plan, id, node.attributes)),
         }))
         .filter(({ sum }) => sum >= 0);
       return [group.id, this.place(group, places, before.get(group.id)?.nodes[0])] as const;
@@ -111,40 +117,103 @@ export class PlacementModel implements Scheduler {
   private place({ members }: Group, places: readonly Place[], holder: string | undefined): Placement {
     const sound = places.filter(({ broken }) => broken < 0);
     const [candidates, lacksService] = sound.length > 0 ? [sound, false] : [places, places.length > 0];
-    const highest = Math.max(...candidates.map(({ sum }) => sum));
-    const best = candidates.filter(({ sum }) => sum === highest);
-    const chosen = best.find(({ name }) => name === holder) ?? best[0];
+    const [chosen] = bestOf(candidates, holder);
     const first = members.findIndex((id) => this.addresses.has(id));
     if (!chosen || (lacksService && chosen.broken < first)) return nowhere;
     return { nodes: [chosen.name], whole: true, lacksService };
   }
+}
 
-  private scoresOf({ id, members, meta }: Group, { name, attributes }: Node, holds: boolean): Scores {
-    const ofConstraints = this.plan.constraints
-      .filter(({ resource }) => resource === id)
-      .map((constraint) => scoreOn(name, attributes, constraint));
-    const ofClones = this.plan.colocations
-      .filter(({ resource }) => resource === id)
-      .map((colocation) => {
-        const runs = !this.hasFailed(colocation.with.replace(/-clone$/, ''), attributes);
-        if (colocation.score === 'INFINITY') return runs ? 0 : Number.NEGATIVE_INFINITY;
-        return runs ? Number(colocation.score) : 0;
-      });
-    // Every member that runs there wants to stay.
-    const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
-    // The preference first, then what changes it.
-    return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
-  }
+/** The nodes of a group in normal operation, the best first. `holder` has the group now. */
+export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
+  const { resources, usual } = partsOf(plan);
+  const group = resources.get(id);
+  return nodes
+    .map((member) => {
+      const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
+      const scores = group?.kind === 'group' ? scoresOf(plan, group, node, node.name === holder) : [];
+      // A reversed check that forbids a node while it passes, such as one for maintenance, usually fails.
+      return { ...member, name: node.name, sum: sumOf(scores.filter(Number.isFinite)) };
+    })
+    .sort((a, b) => b.sum - a.sum);
+}
 
-  private hasFailed(id: string, attributes: Attributes): boolean {
-    const service = this.plan.resources.find((resource) => resource.id === id);
-    return (
-      service?.meta['migration-threshold'] !== '0' &&
-      Object.entries(attributes).some(
-        ([name, value]) => name.startsWith(`fail-count-${id}#`) && value === 'INFINITY',
-      )
-    );
-  }
+/** The nodes among which Pacemaker chooses in normal operation. */
+export function usualNodes(plan: Plan, instance: PlanInstance, holder?: string): string[] {
+  return bestOf(usualRanking(plan, instance, holder), holder).map(({ name }) => name);
+}
+
+/** Where a group runs in normal operation; undefined if several nodes are equally good. */
+export function usualNode(plan: Plan, instance: PlanInstance, holder?: string): string | undefined {
+  const [node, ...others] = usualNodes(plan, instance, holder);
+  return others.length === 0 ? node : undefined;
+}
+
+/** Those with the highest sum; if the holder is among them, the group stays there. */
+function bestOf<T extends Pick<Place, 'name' | 'sum'>>(
+  places: readonly T[],
+  holder: string | undefined,
+): T[] {
+  const highest = Math.max(...places.map(({ sum }) => sum));
+  const best = places.filter(({ sum }) => sum === highest);
+  const staying = best.find(({ name }) => name === holder);
+  return staying ? [staying] : best;
+}
+
+function sumOf(scores: Scores): number {
+  return scores.reduce((sum, score) => sum + score, 0);
+}
+
+const known = new WeakMap<Plan, Parts>();
+
+interface Parts {
+  readonly resources: ReadonlyMap<string, Resource>;
+  readonly constraints: ReadonlyMap<string, readonly Constraint[]>;
+  /** The attributes of each node in normal operation. */
+  readonly usual: ReadonlyMap<string, Attributes>;
+}
+
+/** Looked up once for each plan: the report asks several times for each group. */
+function partsOf(plan: Plan): Parts {
+  const parts = known.get(plan) ?? {
+    resources: new Map(plan.resources.map((resource) => [resource.id, resource])),
+    constraints: groupedBy(plan.constraints, ({ resource }) => resource),
+    usual: usualAttributes(plan),
+  };
+  known.set(plan, parts);
+  return parts;
+}
+
+function scoresOf(
+  plan: Plan,
+  { id, members, meta }: Group,
+  { name, attributes }: Node,
+  holds: boolean,
+): Scores {
+  const ofConstraints = (partsOf(plan).constraints.get(id) ?? []).map((constraint) =>
+    scoreOn(name, attributes, constraint),
+  );
+  const ofClones = plan.colocations
+    .filter(({ resource }) => resource === id)
+    .map((colocation) => {
+      const runs = !hasFailed(plan, colocation.with.replace(/-clone$/, ''), attributes);
+      if (colocation.score === 'INFINITY') return runs ? 0 : Number.NEGATIVE_INFINITY;
+      return runs ? Number(colocation.score) : 0;
+    });
+  // Every member that runs there wants to stay.
+  const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
+  // The preference first, then what changes it.
+  return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
+}
+
+function hasFailed(plan: Plan, id: string, attributes: Attributes): boolean {
+  const service = partsOf(plan).resources.get(id);
+  return (
+    service?.meta['migration-threshold'] !== '0' &&
+    Object.entries(attributes).some(
+      ([name, value]) => name.startsWith(`fail-count-${id}#`) && value === 'INFINITY',
+    )
+  );
 }
 
 interface Node {
