@@ -1,6 +1,7 @@
 import type { ClusterEvent } from '../keepalived/election/conditions.ts';
 import type { FailoverFault } from '../plan/failover-faults.ts';
 import type { VerificationSubject } from './compare.ts';
+import { trackedBy } from './node-attributes.ts';
 
 /** What is known to be wrong with the check or link that fails: why its failure moves nothing. */
 export function faultsBehind(
@@ -10,11 +11,8 @@ export function faultsBehind(
   if (event?.kind !== 'fails') return [];
   const { node, object } = event;
   const contenders = elections.flatMap((election) => election.contenders.filter((one) => one.node === node));
-  const tracked = contenders.flatMap(({ members, syncGroup }) => [
-    ...members.flatMap((member) => member.tracked),
-    ...(syncGroup?.tracked ?? []),
-  ]);
-  const lines = tracked
+  const lines = contenders
+    .flatMap(trackedBy)
     .filter(({ kind, name }) => kind === object.kind && name === object.name)
     .flatMap(({ from }) => from);
   return (plan.faults ?? []).filter((fault) =>

@@ -1,6 +1,6 @@
 import type { Span } from '../../grammar/source/span.ts';
 import { type Conditions, type ObjectName, stateOf } from '../keepalived/election/conditions.ts';
-import type { ElectionGroup, TrackedObject } from '../keepalived/election/contender.ts';
+import type { Contender, ElectionGroup, TrackedObject } from '../keepalived/election/contender.ts';
 import { adjustmentOf } from '../keepalived/election/effective-priority.ts';
 import { contentsOf } from '../plan/contents.ts';
 import { attributeName, attributePrefixes } from '../plan/element-ids.ts';
@@ -47,12 +47,7 @@ const written: Readonly<Record<string, Writes>> = {
  * puts several objects on one line, by the attribute's name too.
  */
 export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
-  const objects = groups.flatMap(({ contenders }) =>
-    contenders.flatMap(({ members, syncGroup }) => [
-      ...members.flatMap(({ tracked }) => tracked),
-      ...(syncGroup?.tracked ?? []),
-    ]),
-  );
+  const objects = groups.flatMap(({ contenders }) => contenders.flatMap(trackedBy));
   const { primitives, services } = contentsOf(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
@@ -71,6 +66,11 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
       ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
       : [];
   });
+}
+
+/** What the instances of a node and their sync group track. */
+export function trackedBy({ members, syncGroup }: Contender): TrackedObject[] {
+  return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
 /** The attributes of each node while every check passes and every file contains 0. */

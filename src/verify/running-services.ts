@@ -10,6 +10,7 @@ import { unitsOfAgent } from '../keepalived/services/server-names.ts';
 import { servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { instanceOf } from './deviations.ts';
+import { trackedBy } from './node-attributes.ts';
 import type { PacemakerState } from './placement.ts';
 
 type Placements = PacemakerState['placements'];
@@ -45,8 +46,9 @@ export class RunningServices {
       return units.find((known) => known.unit === unit)?.group;
     };
     this.members = elections.flatMap(({ contenders }) =>
-      contenders.flatMap(({ node, members, syncGroup }) =>
-        [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])].flatMap((object) => {
+      contenders.flatMap((contender) =>
+        trackedBy(contender).flatMap((object) => {
+          const { node } = contender;
           const group = groupOf(object);
           return group === undefined ? [] : [{ node, key: objectKey(node, object), group }];
         }),
