@@ -77,7 +77,13 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
 describe('where an instance runs', () => {
   const [instance] = pair.instances as [PlanInstance];
   const withNodes = (nodes: PlanInstance['nodes'], preempts = true) =>
-    textOf({ ...pair, instances: [{ ...instance, nodes, preempts }] });
+    textOf({
+      ...pair,
+      instances: [{ ...instance, nodes, preempts }],
+      constraints: pair.constraints.map((one) =>
+        one.kind === 'prefers' ? { ...one, ...nodes.find(({ node }) => node === one.node) } : one,
+      ),
+    });
   const equal = instance.nodes.map((node) => ({ ...node, priority: 100, score: 100 }));
 
   test('the highest score, then the others, and whether it returns', () => {
