@@ -89,7 +89,9 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   diagnostics: ['shell', 'verify', 'mapping', 'cluster', 'companion', 'keepalived', 'grammar'],
   // The election against a plan; who runs Pacemaker's scheduler is a matter of the command line.
   verify: ['shell', 'plan', 'keepalived', 'grammar'],
+  // The report asks the model of Pacemaker's scores where a group runs.
   emit: [
+    'verify',
     'plan',
     'mapping',
     'cluster',
@@ -212,7 +214,7 @@ describe('the areas of the source', () => {
 
   it('are reached by imports that say the file, so that Node finds it unaided', () => {
     const relative = imports.filter(({ to }) => /^(?:grammar|src|templates)\//.test(to));
-    expect(relative.filter(({ to }) => !/\.(?:tsx?|hbs|json|(?:conf|py)\?raw)$/.test(to))).toEqual([]);
+    expect(relative.filter(({ to }) => !/\.(?:tsx?|hbs|json|conf\?raw)$/.test(to))).toEqual([]);
   });
 });
 
