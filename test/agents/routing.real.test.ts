@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
@@ -102,6 +102,25 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
       expect(recurring().status).toBe(notRunning);
       // What another program has added is still there.
       host.ip([other.replace(' add ', ' del ')]);
+    },
+  );
+
+  it.each([
+    ['route', oneRoute],
+    ['rule', oneRule],
+  ] as const)(
+    '%s takes what Keepalived has left as it is, without a moment of absence',
+    (agent, parameters) => {
+      const before = host.routing();
+      host.call(agent, 'start', 'left', parameters);
+      rmSync(join(host.folder, `state/${agent}-left.state`));
+      const real = host.run(['sh', '-c', 'command -v ip']).output.trim();
+      const bin = mkdtempSync(join(host.folder, 'bin-'));
+      writeFileSync(join(bin, 'ip'), `#!/bin/sh\n[ "$3" != del ] && exec ${real} "$@"\n`, { mode: 0o755 });
+      const path = { PATH: `${bin}:${process.env['PATH']}` };
+      expect(host.call(agent, 'start', 'left', parameters, path).status).toBe(success);
+      expect(host.call(agent, 'stop', 'left', parameters).status).toBe(success);
+      expect(host.routing()).toEqual(before);
     },
   );
 

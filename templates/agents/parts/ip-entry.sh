@@ -1,6 +1,6 @@
 # An entry in one of the kernel's tables for routing, added while the agent runs. An agent has the words for it in `words`, its
-# name for messages in `entry`, `change add|del WORD ...`, which calls ip, and `shown`, which prints the entries of the table, a
-# line for each, without what the kernel changes by itself.
+# name for messages in `entry`, `change add|del WORD ...`, which calls ip, and `shown [WORD ...]`, which prints the entries of the
+# table, or those like it, a line for each, without what the kernel changes by itself.
 #
 # What the agent has added it knows by the lines that are shown for it since then: they are its state. So an entry of
 # somebody else is neither taken for its own nor removed.
@@ -67,6 +67,10 @@ add() { # WORD ...
   before=$(shown)
   if ! problem=$(change add "$@" 2>&1); then
     # It may be there already: left over by Keepalived, or by an agent that lost its state.
+    if is_there_alone "$@"; then
+      write_state "$added"
+      return
+    fi
     change del "$@" 2>/dev/null || not_taken
     before=$(shown)
     problem=$(change add "$@" 2>&1) || not_taken
@@ -74,6 +78,15 @@ add() { # WORD ...
   added=$(new_lines "$(shown)" "$before")
   problem='it is not among those that ip shows'
   if [ -n "$added" ]; then write_state "$added"; else not_taken; fi
+}
+
+# Sets `added`. Removed and added again, it would be away for a moment; only among others that is how to tell which it is.
+is_there_alone() { # WORD ...
+  case $problem in *'File exists'*) ;; *) return 1 ;; esac
+  added=$(shown "$@")
+  case $added in '' | *"$NEWLINE"*) return 1 ;; esac
+  # With add the kernel says the same of another route.
+  [ "${placement:-}" != add ]
 }
 
 not_taken() {
