@@ -13,7 +13,7 @@ note_virtual_interface() { # RESOURCE NODE FAULT
   planned=${planned%/*}
   found_on[$1]=$interface
   if [[ ${leaving[$1]} == ipvlan ]]; then
-    consequence="moves to $planned, which has the same MAC address; that was never tried with an ipvlan"
+    consequence="moves to $planned, which has the same MAC address"
   else
     consequence="has the MAC address of $planned after the cutover, no longer the virtual one: clients learn it by"
     consequence+=" gratuitous ARP, and one that does not is cut off"

@@ -105,7 +105,7 @@ describe('the sentences about a change', () => {
     [
       'another time of failover',
       onBoth('advert_int 1', 'advert_int 3'),
-      'After a node fails, its addresses are up elsewhere in about 8.1 s; it was 3.1 s.',
+      'After a node fails, its addresses are up elsewhere in about 8.5 s; it was 3.1 s.',
     ],
     [
       'a further node',

@@ -80,7 +80,7 @@ it('no text begins a line, a comment or a setting of its own in ldirectord.cf', 
       const { text } = ldirectordFiles(virtualServers, directives);
       const [head = '', ...sections] = text.trimEnd().split('\n\n');
       expect(head.split('\n').slice(1).join('\n')).toMatch(
-        /^fork=yes\nautoreload=no(?:\nemailalertfrom=[^\s"#]+)?$/,
+        /^fork=yes\nautoreload=no\ncleanstop=no\nreaddquiescent=yes(?:\nemailalertfrom=[^\s"#]+)?$/,
       );
       expect(sections).toHaveLength(virtualServers.length);
       for (const line of sections.flatMap((section) => section.split('\n'))) {

@@ -86,13 +86,16 @@ function expectReferences(plan: Plan): void {
   );
   expect([...members].sort()).toEqual([...primitives].sort());
   for (const resource of resources) if (resource.kind === 'group') expect(resource.members).not.toEqual([]);
-  // Of a group that migrates its first member is ordered.
+  // Of a group that migrates its first member is ordered, also after the stop of a later one.
   const leading = resources.flatMap((resource) =>
     resource.kind === 'group' ? resource.members.slice(0, 1) : [],
   );
   const related = [
     ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
-    ...orders.flatMap(({ first, second }) => [first, ...(leading.includes(second) ? [] : [second])]),
+    ...orders.flatMap(({ first, second, action }) => {
+      if (!leading.includes(second)) return [first, second];
+      return action === 'stop' && members.includes(first) ? [] : [first];
+    }),
   ];
   for (const id of related) expect(known.get(id), id).toMatch(/^(?:group|clone)$/);
   for (const { resource } of constraints) expect(known.get(resource)).toMatch(/^(?:group|clone)$/);

@@ -11,6 +11,7 @@ export function withMigration(
   groups: readonly MovingGroup[],
 ): { readonly resources: Resource[]; readonly orders: Order[] } {
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
+  const marked = new Map<Resource, Resource>();
   const orders: Order[] = [];
   for (const { id, form, following } of groups) {
     const group = byId.get(id);
@@ -25,13 +26,13 @@ export function withMigration(
     for (const member of migrating) {
       const waits = last && member.agent === migratingAgent;
       const attributes = { ...member.attributes, ...(waits && { arp_after: last.id }) };
-      byId.set(member.id, { ...member, attributes, meta: { ...member.meta, 'allow-migrate': 'true' } });
+      marked.set(member, { ...member, attributes, meta: { ...member.meta, 'allow-migrate': 'true' } });
     }
     const [first, second] = migrating;
     if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
       orders.push(waitsForStop(first, behind));
   }
-  return { resources: [...byId.values()], orders };
+  return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
 }
 
 function canMigrate({ agent, attributes }: Primitive): boolean {

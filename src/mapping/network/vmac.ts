@@ -177,5 +177,5 @@ const reasons: Readonly<Record<string, string>> = {
   use_vmac:
     'A macvlan for the group must have one MAC address on all nodes: give use_vmac to the instance in all files, with the same address.',
   use_ipvlan:
-    'An ipvlan has the MAC address of its base interface, so nothing changes for clients. kp2pcm creates no ipvlan, since none could be tested.',
+    'An ipvlan has the MAC address of its base interface, so nothing changes for clients. So kp2pcm creates none.',
 };

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ownConfiguration } from '../../../src/plan/own-configuration.ts';
 import type { Plan, PlanFile } from '../../../src/plan/plan.ts';
+import { ownConfiguration } from './own-configuration.ts';
 
 const runCommands = readFileSync(fileURLToPath(new URL('run-commands.py', import.meta.url)), 'utf8');
 

@@ -1,4 +1,4 @@
-import type { Plan } from './plan.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
 
 /** The commands that an empty cluster takes: without those for resources that the administrator has made. */
 export function ownConfiguration({ commands, followed = [] }: Plan): (readonly string[])[] {
