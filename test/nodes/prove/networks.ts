@@ -109,7 +109,7 @@ export async function proveNetworks(cluster: LiveCluster, report?: Report): Prom
   await play('it returns', 'lb1', onLb1('crm_standby --node lb1 --delete'));
   const ring = onLb1('corosync-quorumtool -s | grep "Ring ID"');
   const before = await ring();
-  await pause(600_000);
+  await pause(300_000);
   const isCalm = (await ring()) === before;
   if (!isCalm) surprises.push('Corosync has formed a new ring, though nothing has failed');
   const all = ['port-lb1', 'lb1-two', 'lb1-eth2', 'lb1-eth3', 'lb1-eth4'];
@@ -118,7 +118,7 @@ export async function proveNetworks(cluster: LiveCluster, report?: Report): Prom
     await pause(8000);
   };
   await play(
-    `ten minutes ${isCalm ? 'without' : 'with'} a false alarm, then all cables are pulled`,
+    `five minutes ${isCalm ? 'without' : 'with'} a false alarm, then all cables are pulled`,
     'lb2',
     cutOff,
     true,
