@@ -13,9 +13,30 @@ export type {
 export type { FileContent, FileTree, Unreadable } from '../grammar/source/file-tree.ts';
 export { type Release, releaseNamed, series } from '../grammar/source/release.ts';
 export type { Span } from '../grammar/source/span.ts';
-export type * from './companion/companion.ts';
-export { quorumPolicies } from './companion/companion.ts';
+export { type QuorumPolicy, quorumPolicies } from './companion/choices.ts';
+export type {
+  AcceptedMessage,
+  Companion,
+  CompanionCluster,
+  CompanionNode,
+  FollowingInstance,
+} from './companion/companion.ts';
+export type { CompanionFencing, FenceDevice, FencedNode, FenceLevels } from './companion/fencing-shape.ts';
+export type { Parameter, SecretReference } from './companion/parameters.ts';
 export { companionSchema, readCompanion } from './companion/read-companion.ts';
+export type {
+  GaneshaService,
+  MountedFilesystem,
+  NeededBy,
+  NfsExport,
+  NfsService,
+  NginxService,
+  Service,
+  ServiceKind,
+  ServiceOperation,
+  ServicePlace,
+} from './companion/service-shape.ts';
+export type { Located } from './companion/shape.ts';
 export { shownCompanion } from './companion/shown-companion.ts';
 export { catalogue } from './diagnostics/catalogue.ts';
 export { type HumanOptions, renderHuman } from './diagnostics/render-human.ts';

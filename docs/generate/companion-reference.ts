@@ -1,4 +1,4 @@
-import { fenceKinds } from '../../src/companion/fence-kinds.ts';
+import { fenceKinds } from '../../src/companion/choices.ts';
 import { companionSchema } from '../../src/companion/read-companion.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 import { type DocumentSchema, schemaFieldBlocks } from './schema-fields.ts';

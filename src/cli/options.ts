@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
-import { quorumPolicies } from '../companion/companion.ts';
+import { quorumPolicies } from '../companion/choices.ts';
 import { addressForms } from '../plan/address-forms.ts';
 import { lvsKeepers, pcsDialects, type TranslateOptions, targets, vmacKeepings } from '../translation.ts';
 import { verifyFormats } from '../verify/render.ts';

@@ -9,9 +9,14 @@ import type {
 } from '../keepalived/election/contender.ts';
 import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election/rules-of-release.ts';
 import { masterDownMs } from '../keepalived/election/timers.ts';
-import type { SyncGroup, TrackEntry, TrackLists, VrrpInstance } from '../keepalived/node-configuration.ts';
+import type {
+  StoppedCheck,
+  SyncGroup,
+  TrackEntry,
+  TrackLists,
+  VrrpInstance,
+} from '../keepalived/node-configuration.ts';
 import { type Idiom, idiomOf } from '../keepalived/services/service-idioms.ts';
-import type { StoppedCheck } from '../keepalived/services/stopped-checks.ts';
 import { dependedLinks } from '../keepalived/tracking/depended-links.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';

@@ -1,9 +1,8 @@
 import { similarWord } from '../../grammar/directives/suggest.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
-import type { Located } from './companion.ts';
 import { companionFindings } from './findings.ts';
 import type { Pattern } from './scalar-shapes.ts';
-import { type JsonSchema, made, type Reading, type Shape } from './shape.ts';
+import { type JsonSchema, type Located, made, type Reading, type Shape } from './shape.ts';
 import type { YamlMapping } from './yaml-value.ts';
 
 /** A list of one item or more. */

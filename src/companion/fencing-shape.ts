@@ -1,3 +1,5 @@
+import type { Span } from '../../grammar/source/span.ts';
+import { type FenceKind, fenceKinds } from './choices.ts';
 import {
   byKind,
   byName,
@@ -9,11 +11,32 @@ import {
   optional,
   optionalList,
 } from './collection-shapes.ts';
-import type { CompanionFencing, FencedNode, FenceLevels } from './companion.ts';
-import { type FenceKind, fenceKinds } from './fence-kinds.ts';
 import { parameters } from './parameters.ts';
 import { choice, nodeName, resourceName, text, time } from './scalar-shapes.ts';
-import { located, made, named, type Shape } from './shape.ts';
+import { type Located, located, made, named, type Read, type Shape } from './shape.ts';
+
+export type CompanionFencing =
+  | { readonly kind: 'none'; readonly at: Span }
+  | {
+      readonly kind: 'devices';
+      readonly at: Span;
+      readonly devices: readonly FenceDevice[];
+      readonly levels: readonly FenceLevels[];
+    };
+
+export type FenceDevice = { readonly name: Located<string> } & Read<typeof device>;
+
+/** A node that a device can fence, and its name for the device, if that differs. */
+export interface FencedNode {
+  readonly node: Located<string>;
+  readonly plug?: string;
+}
+
+/** The devices of a node, level by level; those of one level must all succeed. */
+export interface FenceLevels {
+  readonly node: Located<string>;
+  readonly levels: readonly (readonly Located<string>[])[];
+}
 
 /** Pacemaker's lists of nodes and plugs are split at spaces, semicolons and colons. */
 const plug = text({

@@ -1,8 +1,19 @@
+import type { Span } from '../../grammar/source/span.ts';
 import { byKind, entries, mapping, optional } from './collection-shapes.ts';
-import type { Parameter, SecretReference } from './companion.ts';
 import { companionFindings } from './findings.ts';
 import { anyText, parameterName, path, text } from './scalar-shapes.ts';
 import { made, named, type Shape } from './shape.ts';
+
+export interface Parameter {
+  readonly name: string;
+  readonly value: string | SecretReference;
+  readonly at: Span;
+}
+
+/** Where a script reads a secret when it runs. No output contains a secret. */
+export type SecretReference =
+  | { readonly kind: 'file'; readonly path: string }
+  | { readonly kind: 'environment'; readonly variable: string };
 
 /**
  * Parameters that hold a secret, by their names in the metadata of the fence agents and the resource agents:

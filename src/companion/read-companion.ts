@@ -1,6 +1,7 @@
 import { type Diagnostic, hasErrors, type Reported } from '../../grammar/source/diagnostic.ts';
+import { quorumPolicies } from './choices.ts';
 import { byName, list, mapping, needed, optional, optionalList } from './collection-shapes.ts';
-import { type Companion, type CompanionCluster, quorumPolicies } from './companion.ts';
+import type { Companion, CompanionCluster } from './companion.ts';
 import { fencing } from './fencing-shape.ts';
 import { companionFindings } from './findings.ts';
 import { readYaml } from './read-yaml.ts';

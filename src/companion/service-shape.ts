@@ -9,8 +9,7 @@ import {
   optional,
   optionalList,
 } from './collection-shapes.ts';
-import type { NeededBy, Service, ServiceKind, ServiceOperation, ServicePlace } from './companion.ts';
-import { metaAttributes, parameters } from './parameters.ts';
+import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
   choice,
   instanceName,
@@ -22,7 +21,59 @@ import {
   wholeNumber,
   yes,
 } from './scalar-shapes.ts';
-import { located, made, named, type Shape } from './shape.ts';
+import { type Located, located, made, named, type Read, type Shape } from './shape.ts';
+
+/** Something that follows an instance, or runs on every node. */
+export interface Service {
+  readonly name: Located<string>;
+  readonly what: ServiceKind;
+  readonly place: ServicePlace;
+  readonly parameters: readonly Parameter[];
+  readonly operations: readonly ServiceOperation[];
+  readonly meta: readonly Parameter[];
+}
+
+export type ServicePlace =
+  | {
+      readonly kind: 'follows';
+      /** A vrrp_instance, or a vrrp_sync_group. */
+      readonly instance: Located<string>;
+      /** When it starts; NFS has both, and others start after the addresses by default. */
+      readonly start: 'before' | 'after';
+    }
+  | {
+      readonly kind: 'clone';
+      readonly after: readonly Located<string>[];
+      readonly neededBy: readonly NeededBy[];
+    };
+
+/** An instance that prefers nodes with the service by this score, or runs only there. */
+export interface NeededBy {
+  readonly instance: Located<string>;
+  readonly score: number | 'INFINITY';
+}
+
+export type ServiceKind =
+  | { readonly kind: 'agent'; readonly agent: Located<string> }
+  | { readonly kind: 'nginx'; readonly nginx: NginxService }
+  | { readonly kind: 'filesystem'; readonly filesystem: MountedFilesystem }
+  | { readonly kind: 'nfs'; readonly nfs: NfsService }
+  | { readonly kind: 'ganesha'; readonly ganesha: GaneshaService };
+
+export type NginxService = Read<typeof nginx>;
+export type MountedFilesystem = Read<typeof filesystem>;
+export type NfsService = Read<typeof nfs>;
+export type GaneshaService = Read<typeof ganesha>;
+export type NfsExport = NfsService['exports'][number];
+
+export interface ServiceOperation {
+  readonly name: 'monitor' | 'start' | 'stop';
+  readonly interval?: string;
+  readonly timeout?: string;
+  readonly onFail?: string;
+  /** OCF_CHECK_LEVEL of a deep monitor. */
+  readonly checkLevel?: number;
+}
 
 export const filesystem = named(
   'filesystem',

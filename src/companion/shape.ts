@@ -4,9 +4,15 @@ import {
   type ReportDetails,
   report,
 } from '../../grammar/source/diagnostic.ts';
-import type { Located } from './companion.ts';
+import type { Span } from '../../grammar/source/span.ts';
 import { companionFindings } from './findings.ts';
 import type { YamlValue } from './yaml-value.ts';
+
+/** A value and its place in kp2pcm.yaml. */
+export interface Located<T> {
+  readonly value: T;
+  readonly at: Span;
+}
 
 /** The part of JSON Schema that kp2pcm.yaml needs. */
 export type JsonSchema = Readonly<Record<string, unknown>>;

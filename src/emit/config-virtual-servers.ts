@@ -1,10 +1,7 @@
-import type {
-  CheckDefaults,
-  Checker,
-  Forwarding,
-  VirtualServer,
-  VirtualServerGroup,
-} from '../keepalived/lvs/lvs-configuration.ts';
+import type { Checker } from '../keepalived/lvs/checker.ts';
+import type { CheckDefaults, Forwarding } from '../keepalived/lvs/lvs-configuration.ts';
+import type { VirtualServer } from '../keepalived/lvs/settle-virtual-server.ts';
+import type { VirtualServerGroup } from '../keepalived/lvs/virtual-server-group.ts';
 import { addressText, commandOf, shown } from './config-values.ts';
 
 /** A virtual server as Keepalived uses it, inheritance done. */

@@ -1,6 +1,6 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
+import { spanOfPlace } from '../mapping/contribution.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
-import { spanOfPlace } from '../mapping/rule.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/visible-text.ts';

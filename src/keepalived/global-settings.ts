@@ -1,9 +1,7 @@
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { readAnnouncement } from './instances/announcement.ts';
-import { isMulticast } from './instances/instance-transport.ts';
-import type { ScriptUser } from './node-configuration.ts';
 import { readScriptCall } from './tracking/script-string.ts';
-import { readUser } from './tracking/vrrp-script.ts';
+import { readUser, type ScriptUser } from './tracking/vrrp-script.ts';
 import {
   argumentOf,
   argumentsOf,
@@ -11,7 +9,13 @@ import {
   type BoundDirective,
   childrenNamed,
 } from './words/bound-directive.ts';
-import { type Family, type IpAddress, parseBareAddress, parseIpAddress } from './words/ip-address.ts';
+import {
+  type Family,
+  type IpAddress,
+  isMulticast,
+  parseBareAddress,
+  parseIpAddress,
+} from './words/ip-address.ts';
 import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
 import { readBoolean, readLenientWhole, readSecondsMs } from './words/values.ts';
 

@@ -1,17 +1,17 @@
 import type { Release } from '../../grammar/source/release.ts';
+import type { Span } from '../../grammar/source/span.ts';
 import type { GlobalDefinitions } from './global-settings.ts';
-import type { readNotifyScripts } from './instances/notify-scripts.ts';
-import type { readSyncGroup } from './instances/sync-group.ts';
-import type { readVirtualAddress } from './instances/virtual-address.ts';
-import type { readVrrpInstance } from './instances/vrrp-instance.ts';
-import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
+import type { NotifyScript } from './instances/notify-scripts.ts';
+import type { SyncGroup } from './instances/sync-group.ts';
+import type { VirtualAddress } from './instances/virtual-address.ts';
+import type { VrrpInstance } from './instances/vrrp-instance.ts';
+import type { LvsConfiguration } from './lvs/lvs.ts';
+import type { RealServer } from './lvs/servers-in-order.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
-import type { StoppedCheck } from './services/stopped-checks.ts';
-import type { ActingScript } from './tracking/acting-scripts.ts';
 import type { BfdInstance } from './tracking/bfd-instance.ts';
-import type { readTrackLists } from './tracking/track-entries.ts';
+import type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 import type { TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
-import type { readVrrpScript } from './tracking/vrrp-script.ts';
+import type { ScriptUser, VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
 
 /** One node's configuration as Keepalived understands it. */
@@ -43,31 +43,67 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly passwords: ReadonlyMap<string, string>;
 }
 
-export type { GlobalDefinitions };
+// The types of the parts stand beside the readers from which they are inferred. Later stages find them here.
+export type {
+  GlobalDefinitions,
+  NotifyScript,
+  ScriptUser,
+  SyncGroup,
+  TrackEntry,
+  TrackLists,
+  VirtualAddress,
+  VrrpInstance,
+  VrrpScript,
+};
 
-export interface ScriptUser {
-  readonly user: string;
-  readonly group?: string;
+/** What a script does to Keepalived itself. */
+export interface KeepalivedCall {
+  /** A restart is a start. */
+  readonly verb: 'start' | 'stop';
+  /** Counted from 1. */
+  readonly line: number;
+  /** Whether the script ends with an error after it. */
+  readonly fails: boolean;
 }
 
-/** A check that Keepalived runs again and again. */
-export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
-
-/** An entry of a track_* block. */
-export interface TrackEntry {
-  readonly name: string;
-  /** 0 is a hard condition: a failure means FAULT. */
-  readonly weight: number;
-  readonly reverse: boolean;
-  /** A BFD session that Keepalived never opens: it is always down. */
-  readonly isNeverUp?: true;
+/** A command of the configuration that starts or stops Keepalived itself. */
+export interface ActingScript {
+  /** `vrrp_script chk_db`, `notify_fault of VI_1`. */
+  readonly what: string;
+  /** Of a vrrp_script. */
+  readonly check?: string;
+  /** Of a notify_down. */
+  readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
+  /** Undefined: its files are not known. */
+  readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
+  /** The place in its file. */
+  readonly at?: Span;
 }
 
-export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
-/** A notify_* line. */
-export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
-/** What an instance or a sync group tracks. */
-export type TrackLists = ReturnType<typeof readTrackLists>;
-export type VrrpInstance = ReturnType<typeof readVrrpInstance>;
-export type SyncGroup = ReturnType<typeof readSyncGroup>;
+/** A notify script that stops a service on a node without the addresses. */
+export interface ServiceStop {
+  readonly unit: string;
+  /** The first state without them in which it does. */
+  readonly state: 'backup' | 'fault' | 'stop';
+  readonly from: BoundDirective;
+  /** In FAULT another script starts it again. */
+  readonly startsInFault: boolean;
+  /** The place in its file. */
+  readonly at?: Span;
+}
+
+/** A check that fails where notify scripts have stopped its service. */
+export interface StoppedCheck {
+  readonly kind: 'script' | 'process';
+  readonly name: string;
+  /** The block of the instance or sync group with the notify script. */
+  readonly owner: BoundDirective;
+  readonly stop: ServiceStop;
+  /** Whether it asks for nothing else, or only has the name of the service or asks this node. */
+  readonly asks: Answer;
+  /** How long after the stop it fails. */
+  readonly failsAfterMs: number;
+}
+
+export type Answer = 'only' | 'also' | 'perhaps';

@@ -25,6 +25,7 @@ import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/node-addresses.ts';
 import { commandPasswords } from './command-passwords.ts';
+import { type Contribution, leftToDo, memberPlaces, spanOfPlace } from './contribution.ts';
 import { withPlanNames } from './default-fates.ts';
 import { agentFilesFor } from './elements.ts';
 import { settleFates } from './fates.ts';
@@ -32,7 +33,7 @@ import { pacemakerFindings } from './findings.ts';
 import { neededScripts } from './needed-scripts.ts';
 import { scoresOf } from './placement/scores.ts';
 import { stays } from './placement/taking-back.ts';
-import { type Contribution, leftToDo, memberPlaces, type RuleContext, spanOfPlace } from './rule.ts';
+import type { RuleContext } from './rule.ts';
 import { rules } from './rules.ts';
 import { checkLinks } from './services/companion-links.ts';
 import { checkNames } from './services/companion-names.ts';
@@ -40,7 +41,7 @@ import { checkServices } from './services/companion-services.ts';
 import { withFollowing } from './services/followed-resource.ts';
 import { offersFor, settleServices } from './services/settled-services.ts';
 import { unitsWithoutProcess } from './services/unit-names.ts';
-import { nameChecks } from './tracking/checks.ts';
+import { nameChecks } from './tracking/check-kinds.ts';
 
 /**
  * Runs the rules over the joined cluster. The plan is absent when there is nothing for Pacemaker to run.

@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import type { PlanBody, Resource } from '../plan/plan.ts';
+import { spanOfPlace } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
-import { spanOfPlace } from './rule.ts';
 
 /**
  * Whether Pacemaker's tools keep a text in the cluster's configuration. They write XML themselves: what they must escape

@@ -3,8 +3,8 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
 import { type Fate, type FateKind, isLoss } from '../plan/plan.ts';
+import { placeOfSpan, type RuleFate } from './contribution.ts';
 import { defaultFateOf } from './default-fates.ts';
-import { placeOfSpan, type RuleFate } from './rule.ts';
 
 /**
  * Gives every directive of the input exactly one fate. What Keepalived ignores or does not know needs no rule; then the

@@ -3,8 +3,9 @@ import { serverScripts } from '../keepalived/tracking/acting-scripts.ts';
 import { scriptFileOf, startedFiles } from '../keepalived/tracking/started-files.ts';
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
 import type { NeededScript } from '../plan/plan.ts';
+import { placeOfSpan } from './contribution.ts';
 import { fifosOf, ownersToTell } from './notify/notify-owners.ts';
-import { placeOfSpan, type RuleContext } from './rule.ts';
+import type { RuleContext } from './rule.ts';
 
 /** The files that checks, notify scripts and readers of FIFOs start on each node: the plan contains none of them. */
 export function neededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {

@@ -1,17 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import type { Place } from './plan-elements.ts';
-
-/** Something that is wrong with the failover of today, for whoever signs the migration. */
-export interface FailoverFault {
-  /** What, without a capital letter and a full stop. */
-  readonly summary: string;
-  /** What Keepalived does, and what the cluster will do. */
-  readonly detail: string;
-  /** What to change; absent where nobody can. */
-  readonly help?: string;
-  readonly from: readonly Place[];
-}
+import type { FailoverFault, Place } from './plan-elements.ts';
 
 /** Messages in their order, of which one about today's failover is said once: its further places are notes, unless each has a suggestion. */
 export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {

@@ -198,3 +198,14 @@ export interface PlanFile {
   readonly content: string;
   readonly why: string;
 }
+
+/** Something that is wrong with the failover of today, for whoever signs the migration. */
+export interface FailoverFault {
+  /** What, without a capital letter and a full stop. */
+  readonly summary: string;
+  /** What Keepalived does, and what the cluster will do. */
+  readonly detail: string;
+  /** What to change; absent where nobody can. */
+  readonly help?: string;
+  readonly from: readonly Place[];
+}

@@ -1,11 +1,11 @@
 import type { Release } from '../../grammar/source/release.ts';
-import type { FailoverFault } from './failover-faults.ts';
 import type {
   Alert,
   Balancer,
   CheckOffer,
   Colocation,
   Constraint,
+  FailoverFault,
   FencingLevel,
   Followed,
   NeededScript,
@@ -17,7 +17,6 @@ import type {
   Resource,
 } from './plan-elements.ts';
 
-export type { FailoverFault } from './failover-faults.ts';
 export type * from './plan-elements.ts';
 
 /** The version of the plan's JSON format. Fields may be added without a new number; a change of meaning needs the next. */

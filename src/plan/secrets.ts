@@ -1,4 +1,4 @@
-import type { Parameter } from '../companion/companion.ts';
+import type { Parameter } from '../companion/parameters.ts';
 import type { PlanSecret } from './plan.ts';
 
 /**

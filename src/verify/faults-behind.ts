@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../keepalived/election/conditions.ts';
-import type { FailoverFault } from '../plan/failover-faults.ts';
+import type { FailoverFault } from '../plan/plan.ts';
 import type { VerificationSubject } from './compare.ts';
 import { trackedBy } from './node-attributes.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { quorumPolicies } from '../../src/companion/companion.ts';
+import { quorumPolicies } from '../../src/companion/choices.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';

@@ -7,7 +7,7 @@ import {
 } from '../words/bound-directive.ts';
 import { type Reading, type ReadingLog, type Setting, usedValue } from '../words/reading-log.ts';
 import { readBoolean, readLeadingWhole, readLenientWhole } from '../words/values.ts';
-import { strictly } from './instance-behaviour.ts';
+import { strictly } from './strict-mode.ts';
 
 /** How a new master tells its neighbours where the addresses are: gratuitous ARPs, unsolicited neighbour advertisements. */
 export interface Announcement {

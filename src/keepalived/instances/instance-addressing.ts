@@ -1,6 +1,6 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { GlobalDefinitions, VirtualAddress } from '../node-configuration.ts';
+import type { GlobalDefinitions } from '../global-settings.ts';
 import {
   argumentOf,
   argumentSpan,
@@ -11,9 +11,8 @@ import {
 } from '../words/bound-directive.ts';
 import { addressKey, type Family, type IpAddress, parseBareAddress } from '../words/ip-address.ts';
 import { type Reading, type ReadingLog, type Setting, usedValue } from '../words/reading-log.ts';
-import { readLenientWhole } from '../words/values.ts';
-import { checkPeerTtl } from './instance-transport.ts';
-import { readVirtualAddress } from './virtual-address.ts';
+import { readLenientWhole, readStrictWhole } from '../words/values.ts';
+import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
 
 const otherFamily = 'of another address family than the instance';
 
@@ -228,4 +227,21 @@ function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): 
     });
     return false;
   });
+}
+
+/** `min_ttl N max_ttl N` after a peer. What cannot be read is reported; a word that is neither ends the reading. */
+function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
+  const words = entry.directive.words.slice(1);
+  for (let index = 0; index < words.length; index += 2) {
+    const [name, number] = [words[index]?.value, words[index + 1]?.value];
+    const value = number === undefined ? undefined : readStrictWhole(number, 0, 255);
+    const isKnown = name === 'min_ttl' || name === 'max_ttl';
+    if (value !== undefined && isKnown) continue;
+    log.say(entry, keepalivedFindings.optionDropped, {
+      summary: `'${name} ${number ?? ''}' of a peer is not used`,
+      detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255; the peer stays.',
+      help: 'correct the option, or remove it',
+    });
+    if (number === undefined || value !== undefined) break;
+  }
 }

@@ -3,7 +3,8 @@ import { argumentOf, type BoundDirective, childrenNamed } from '../words/bound-d
 import { takeBack } from '../words/entry-messages.ts';
 import type { Reading, ReadingLog, Setting } from '../words/reading-log.ts';
 import { readBoolean, readLenientWhole } from '../words/values.ts';
-import type { InstanceFacts } from './vrrp-instance.ts';
+import type { InstanceFacts } from './instance-facts.ts';
+import { strictly } from './strict-mode.ts';
 
 /** What an instance does with packets, adverts and messages, apart from the election. */
 export function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
@@ -49,19 +50,6 @@ function readSkip(line: BoundDirective): Reading<boolean> {
   const reading = readBoolean(line);
   if ('problem' in reading || reading.value) return reading;
   return { problem: `Keepalived treats ${argumentOf(line)} as on`, instead: true, shown: 'on' };
-}
-
-/** A setting that strict mode decides; for some Keepalived logs this. */
-export function strictly<T>(
-  given: Setting<T>,
-  value: T,
-  { strict, log }: Pick<InstanceFacts, 'strict' | 'log'>,
-  isSaid = false,
-): Setting<T> {
-  if (!strict || given.value === value) return given;
-  if (given.from && isSaid) takeBack(given.from, 'strict mode decides it', log);
-  else if (given.from) log.ignore(given.from, `In strict mode Keepalived uses ${value}.`);
-  return { value };
 }
 
 function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {

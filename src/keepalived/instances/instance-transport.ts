@@ -1,10 +1,10 @@
 import { keepalivedFindings } from '../findings.ts';
 import { argumentOf, argumentsOf, type BoundDirective } from '../words/bound-directive.ts';
 import { takeBack } from '../words/entry-messages.ts';
-import { type IpAddress, parseBareAddress } from '../words/ip-address.ts';
-import type { Reading, ReadingLog, Setting } from '../words/reading-log.ts';
-import { readStrictWhole, readWhole } from '../words/values.ts';
-import type { InstanceFacts } from './vrrp-instance.ts';
+import { type IpAddress, isMulticast, parseBareAddress } from '../words/ip-address.ts';
+import type { Reading, Setting } from '../words/reading-log.ts';
+import { readWhole } from '../words/values.ts';
+import type { InstanceFacts } from './instance-facts.ts';
 
 /** How the adverts of an instance are sent, apart from its interface, source and peers. */
 export function readTransport(facts: InstanceFacts) {
@@ -51,29 +51,6 @@ function readGroup({
   if (!isUnicast) return given.value ? given : globals.multicastGroups[family];
   if (given.from) takeBack(given.from, 'adverts go to the peers', log);
   return { value: undefined };
-}
-
-/** 224.0.0.0/4, or ff00::/8; of that, the link-local ones have a 2 as second half of their second octet. */
-export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-local'): boolean {
-  if (family === 'ipv4') return value >> 28n === 14n;
-  return value >> 120n === 0xffn && (scope === 'any' || ((value >> 112n) & 15n) === 2n);
-}
-
-/** `min_ttl N max_ttl N` after a peer. What cannot be read is reported; a word that is neither ends the reading. */
-export function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
-  const words = entry.directive.words.slice(1);
-  for (let index = 0; index < words.length; index += 2) {
-    const [name, number] = [words[index]?.value, words[index + 1]?.value];
-    const value = number === undefined ? undefined : readStrictWhole(number, 0, 255);
-    const isKnown = name === 'min_ttl' || name === 'max_ttl';
-    if (value !== undefined && isKnown) continue;
-    log.say(entry, keepalivedFindings.optionDropped, {
-      summary: `'${name} ${number ?? ''}' of a peer is not used`,
-      detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255; the peer stays.',
-      help: 'correct the option, or remove it',
-    });
-    if (number === undefined || value !== undefined) break;
-  }
 }
 
 /** The first one is used, and only in a unicast instance without an interface. */

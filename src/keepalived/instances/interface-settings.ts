@@ -1,9 +1,9 @@
 import { keepalivedFindings } from '../findings.ts';
-import type { VrrpInstance } from '../node-configuration.ts';
 import { argumentOf, type BoundDirective, childrenNamed, entriesOf } from '../words/bound-directive.ts';
 import { dropEntry, dropOption } from '../words/entry-messages.ts';
 import { type ReadingLog, usedValue } from '../words/reading-log.ts';
 import { readSecondsMs, readSecondsWordMs } from '../words/values.ts';
+import type { VrrpInstance } from './vrrp-instance.ts';
 
 /** How long a link must be down or up before Keepalived reacts. */
 interface LinkDelay {

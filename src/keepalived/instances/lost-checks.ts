@@ -1,7 +1,9 @@
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { SyncGroup, TrackEntry, VrrpInstance } from '../node-configuration.ts';
+import type { TrackEntry } from '../tracking/track-entries.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
+import type { SyncGroup } from './sync-group.ts';
+import type { VrrpInstance } from './vrrp-instance.ts';
 
 type Tracking = Pick<VrrpInstance, 'trackScripts' | 'trackFiles' | 'trackBfds'>;
 

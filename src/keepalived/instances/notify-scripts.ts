@@ -1,13 +1,15 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import type { ScriptUser } from '../node-configuration.ts';
 import { isNoProgram, readScriptCall } from '../tracking/script-string.ts';
-import { reportUnquoted } from '../tracking/vrrp-script.ts';
+import { reportUnquoted, type ScriptUser } from '../tracking/vrrp-script.ts';
 import { type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 
 const events = ['master', 'backup', 'fault', 'stop', 'deleted', 'any', 'master_rx_lower_pri'] as const;
 
 const unsplit = 'Keepalived cannot split the script string and drops it.';
+
+/** A notify_* line. */
+export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
 
 /** Reads the notify family of an instance or a sync group: of each keyword the first wins. */
 export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {

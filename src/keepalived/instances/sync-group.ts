@@ -1,15 +1,18 @@
 import { similarWord } from '../../../grammar/directives/suggest.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { GlobalDefinitions, SyncGroup, TrackEntry, VrrpInstance } from '../node-configuration.ts';
+import type { GlobalDefinitions } from '../global-settings.ts';
 import type { Definitions } from '../tracking/definitions.ts';
-import { readTrackLists } from '../tracking/track-entries.ts';
+import { readTrackLists, type TrackEntry } from '../tracking/track-entries.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import { readBoolean } from '../words/values.ts';
 import { readPriorityChanges } from './instance-behaviour.ts';
 import { lostFiles, reportLostChecks } from './lost-checks.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
+import type { VrrpInstance } from './vrrp-instance.ts';
+
+export type SyncGroup = ReturnType<typeof readSyncGroup>;
 
 /** Reads a vrrp_sync_group block. Members may be defined later in the file. */
 export function readSyncGroup(

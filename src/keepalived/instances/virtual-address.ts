@@ -3,7 +3,6 @@ import { entryShapes, findToken } from '../../../grammar/directives/entries.ts';
 import { isKnownTo } from '../../../grammar/directives/index.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { VirtualAddress } from '../node-configuration.ts';
 import type { EntryContext } from '../routing/entry-options.ts';
 import { readPrefixLength } from '../routing/network.ts';
 import { routingNames } from '../routing/routing-names.ts';
@@ -11,6 +10,8 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 import { bitsOf, formatIpv4, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
 import { type ReadingLog, usedValue } from '../words/reading-log.ts';
 import { readLeadingWhole } from '../words/values.ts';
+
+export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
 
 /**
  * Reads an entry of virtual_ipaddress, virtual_ipaddress_excluded or static_ipaddress: ADDR[/PREFIX] and options in any

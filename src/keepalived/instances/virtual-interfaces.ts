@@ -1,4 +1,6 @@
-import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../node-configuration.ts';
+import type { NodeConfiguration } from '../node-configuration.ts';
+import type { VirtualAddress } from './virtual-address.ts';
+import type { VrrpInstance } from './vrrp-instance.ts';
 
 /** The interface that Keepalived makes for an instance with use_vmac or use_ipvlan. */
 export interface MadeInterface {

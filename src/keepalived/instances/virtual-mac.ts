@@ -4,7 +4,7 @@ import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-
 import { dropOption, takeBack } from '../words/entry-messages.ts';
 import { canBeInterface } from '../words/interface-name.ts';
 import { bitsOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
-import type { InstanceFacts } from './vrrp-instance.ts';
+import type { InstanceFacts } from './instance-facts.ts';
 
 /**
  * The interface of its own, by use_vmac or use_ipvlan, that holds the addresses of an instance. With 2.2.7 an ipvlan and a VMAC are two

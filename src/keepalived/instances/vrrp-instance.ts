@@ -1,46 +1,20 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import type { GlobalDefinitions } from '../node-configuration.ts';
 import { readRoute } from '../routing/route.ts';
-import { type RulePreferences, readRule } from '../routing/rule.ts';
-import type { Definitions } from '../tracking/definitions.ts';
+import { readRule } from '../routing/rule.ts';
 import { type DefaultWeight, readTrackLists } from '../tracking/track-entries.ts';
 import { argumentOf, type BoundDirective, childrenNamed, entriesOf } from '../words/bound-directive.ts';
 import { canBeInterface, reportImpossibleInterface } from '../words/interface-name.ts';
-import type { Family } from '../words/ip-address.ts';
 import type { Reading, ReadingLog, Setting } from '../words/reading-log.ts';
 import { readBoolean, readLenientWhole, readSecondsMs, readWhole } from '../words/values.ts';
 import { readAnnouncement } from './announcement.ts';
 import { readAddressing } from './instance-addressing.ts';
-import { readBehaviour, strictly } from './instance-behaviour.ts';
+import { readBehaviour } from './instance-behaviour.ts';
+import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
 import { readRole } from './instance-role.ts';
 import { readTransport } from './instance-transport.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
+import { strictly } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
-
-/** What an instance takes from the rest of the file. */
-interface InstanceContext {
-  readonly globals: GlobalDefinitions;
-  /** What is defined before it. */
-  readonly definitions: Definitions;
-  readonly preferences: RulePreferences;
-  /** Names of the virtual interfaces of the instances before it. */
-  readonly interfacesTaken: ReadonlySet<string>;
-  readonly log: ReadingLog;
-}
-
-/** What is known of an instance while the rest of it is read. */
-export interface InstanceFacts extends InstanceContext {
-  readonly block: BoundDirective;
-  readonly strict: boolean;
-  readonly family: Family;
-  readonly version: 2 | 3;
-  readonly isOwner: boolean;
-  readonly isUnicast: boolean;
-  /** It is meant to be unicast: without a peer the adverts are sent by multicast anyway. */
-  readonly saysUnicast: boolean;
-  readonly hasSource: boolean;
-  readonly hasInterface: boolean;
-}
 
 export const unicastKeywords = [
   'unicast_src_ip',
@@ -48,6 +22,8 @@ export const unicastKeywords = [
   'unicast_peer',
   'old_unicast_checksum',
 ];
+
+export type VrrpInstance = ReturnType<typeof readVrrpInstance>;
 
 /** Reads a vrrp_instance block with Keepalived's defaults, clamps and order rules. */
 export function readVrrpInstance(block: BoundDirective, context: InstanceContext) {

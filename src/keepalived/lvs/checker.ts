@@ -13,8 +13,7 @@ import {
   readRepetition,
 } from './check-settings.ts';
 import { readHttpRequests, readName } from './http-check.ts';
-import type { ServerContext } from './lvs.ts';
-import type { CheckDefaults } from './lvs-configuration.ts';
+import type { CheckDefaults, ServerContext } from './lvs-configuration.ts';
 import type { ServerAddress } from './server-address.ts';
 
 /** What checkers take from their server and from the text before it. */
@@ -27,6 +26,9 @@ interface CheckerContext extends ServerContext {
 
 /** What tells whether a real server is up. All checkers of a server must succeed. */
 export type Checker = NonNullable<ReturnType<typeof readChecker>> | ReturnType<typeof readSmtpChecks>[number];
+
+export type HttpCheck = Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>;
+export type CheckedUrl = HttpCheck['urls'][number];
 
 /** The checkers of a real server, in the order of the text, without those that Keepalived drops. */
 export function readCheckers(block: BoundDirective, context: CheckerContext): Checker[] {

@@ -1,19 +1,8 @@
+import type { TrackedFile } from '../tracking/tracked-objects.ts';
+import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import type { IpAddress } from '../words/ip-address.ts';
-import type { Checker } from './checker.ts';
-import type { readLvs } from './lvs.ts';
-import type { readRealServer } from './servers-in-order.ts';
-import type { settleVirtualServer } from './settle-virtual-server.ts';
-import type { readVirtualServerGroup } from './virtual-server-group.ts';
-
-/** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
-export type LvsConfiguration = ReturnType<typeof readLvs>;
-
-export type { Checker };
-export type VirtualServer = NonNullable<ReturnType<typeof settleVirtualServer>>;
-export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServerGroup>>;
-export type RealServer = ReturnType<typeof readRealServer>;
-export type HttpCheck = Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>;
-export type CheckedUrl = HttpCheck['urls'][number];
+import type { ReadingLog } from '../words/reading-log.ts';
+import type { VirtualServerGroup } from './virtual-server-group.ts';
 
 /** What the clients of a service address: an address with port, a firewall mark, or several of these. */
 export type Service =
@@ -47,4 +36,16 @@ export interface CheckDefaults {
   readonly warmupMs?: number | undefined;
   /** Down until the first check succeeds. */
   readonly alpha: boolean;
+}
+
+/** What servers and checkers take from the rest of the file. */
+export interface ServerContext {
+  readonly groups: ReadonlyMap<string, VirtualServerGroup>;
+  /** smtp_alert of global_defs, if it is set there. */
+  readonly smtpAlert: boolean | undefined;
+  readonly scriptUser: ScriptUser | undefined;
+  /** What checkers may track: the files and BFD sessions defined before them in the text. */
+  readonly files: ReadonlyMap<string, TrackedFile>;
+  readonly bfdInstances: ReadonlySet<string>;
+  readonly log: ReadingLog;
 }

@@ -1,26 +1,16 @@
 import { keepalivedFindings } from '../findings.ts';
-import type { ScriptUser } from '../node-configuration.ts';
 import type { Definitions } from '../tracking/definitions.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
+import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import { readBoolean } from '../words/values.ts';
-import type { VirtualServer, VirtualServerGroup } from './lvs-configuration.ts';
-import { settleVirtualServer } from './settle-virtual-server.ts';
+import { settleVirtualServer, type VirtualServer } from './settle-virtual-server.ts';
 import { readVirtualServer } from './virtual-server.ts';
 import { readVirtualServerGroup } from './virtual-server-group.ts';
 
-/** What servers and checkers take from the rest of the file. */
-export interface ServerContext {
-  readonly groups: ReadonlyMap<string, VirtualServerGroup>;
-  /** smtp_alert of global_defs, if it is set there. */
-  readonly smtpAlert: boolean | undefined;
-  readonly scriptUser: ScriptUser | undefined;
-  /** What checkers may track: the files and BFD sessions defined before them in the text. */
-  readonly files: ReadonlyMap<string, TrackedFile>;
-  readonly bfdInstances: ReadonlySet<string>;
-  readonly log: ReadingLog;
-}
+/** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
+export type LvsConfiguration = ReturnType<typeof readLvs>;
 
 /** Reads all root blocks as the checker process does. */
 export function readLvs(

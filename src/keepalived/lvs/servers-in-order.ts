@@ -8,8 +8,7 @@ import { readCheckDefaults, readConnectTimeout } from './check-settings.ts';
 import { readCheckers } from './checker.ts';
 import { forwardingDefault, readForwarding, readMethod } from './forwarding.ts';
 import { readName } from './http-check.ts';
-import type { ServerContext } from './lvs.ts';
-import type { CheckDefaults, Forwarding, RealServer, Service } from './lvs-configuration.ts';
+import type { CheckDefaults, Forwarding, ServerContext, Service } from './lvs-configuration.ts';
 import { readServerAddress, type ServerAddress } from './server-address.ts';
 
 /** What a real server takes from its virtual server and from the rest of the file. */
@@ -21,6 +20,8 @@ interface RealServerContext extends ServerContext {
   /** Of the lines before it. */
   readonly connectTimeoutMs: number;
 }
+
+export type RealServer = ReturnType<typeof readRealServer>;
 
 export function readRealServer(block: BoundDirective, address: ServerAddress, context: RealServerContext) {
   const { inherited, log, scriptUser } = context;

@@ -3,8 +3,11 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 import { addressKey, type Family } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import { forwardingDefault } from './forwarding.ts';
-import type { Forwarding, Protocol, RealServer } from './lvs-configuration.ts';
+import type { Forwarding, Protocol } from './lvs-configuration.ts';
+import type { RealServer } from './servers-in-order.ts';
 import { dropVirtualServer, type GivenVirtualServer, persistenceDefaultS } from './virtual-server.ts';
+
+export type VirtualServer = NonNullable<ReturnType<typeof settleVirtualServer>>;
 
 /** What Keepalived makes of a virtual server's settings together; undefined where it drops it. */
 export function settleVirtualServer(given: GivenVirtualServer, log: ReadingLog) {

@@ -11,6 +11,8 @@ import { fateWithoutWord, missingWord } from '../words/nesting-messages.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import { readMark, readServerAddress } from './server-address.ts';
 
+export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServerGroup>>;
+
 /** Reads a virtual_server_group block. Undefined where Keepalived removes the group. */
 export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);

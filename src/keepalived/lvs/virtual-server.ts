@@ -6,8 +6,7 @@ import { readBoolean, readLenientWhole, readWhole } from '../words/values.ts';
 import { readCheckDefaults } from './check-settings.ts';
 import { readMethod } from './forwarding.ts';
 import { readName } from './http-check.ts';
-import type { ServerContext } from './lvs.ts';
-import type { CheckDefaults, Protocol, Service } from './lvs-configuration.ts';
+import type { CheckDefaults, Protocol, ServerContext, Service } from './lvs-configuration.ts';
 import { readMark, readServerAddress } from './server-address.ts';
 import { type Granularity, readServersInOrder, readSnmpName } from './servers-in-order.ts';
 

@@ -6,9 +6,8 @@ import { canBeInterface, reportImpossibleInterface } from '../words/interface-na
 import type { Family, IpAddress } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import type { Network } from './network.ts';
-import type { Route } from './routing-configuration.ts';
+import type { Route, RulePreferences } from './routing-configuration.ts';
 import { type NamedNumber, readRealms } from './routing-names.ts';
-import type { RulePreferences } from './rule.ts';
 
 // What routes and rules have in common.
 

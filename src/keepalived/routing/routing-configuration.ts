@@ -114,3 +114,6 @@ export interface RoutingRule {
   readonly trackGroup?: string | undefined;
   readonly from: BoundDirective;
 }
+
+/** What the next rule without a preference gets: they are counted out downwards through the whole file. */
+export type RulePreferences = Record<Family, number>;

@@ -3,7 +3,6 @@ import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import type { Family } from '../words/ip-address.ts';
 import { readStrictWhole } from '../words/values.ts';
 import {
   type EntryContext,
@@ -19,9 +18,6 @@ import { type Network, ofFamily } from './network.ts';
 import { routeType } from './route.ts';
 import type { NumberRange, RoutingRule, RuleAction } from './routing-configuration.ts';
 import { parseCNumber, routingNames, takeNamed } from './routing-names.ts';
-
-/** What the next rule without a preference gets: they are counted out downwards through the whole file. */
-export type RulePreferences = Record<Family, number>;
 
 /** A rule while it is read. */
 type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'preference' | 'from'>> &

@@ -1,6 +1,5 @@
 import { keepalivedFindings } from '../findings.ts';
-import { readVirtualAddress } from '../instances/virtual-address.ts';
-import type { VirtualAddress } from '../node-configuration.ts';
+import { readVirtualAddress, type VirtualAddress } from '../instances/virtual-address.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import type { EntryContext } from './entry-options.ts';
 import { readRoute } from './route.ts';

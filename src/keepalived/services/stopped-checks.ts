@@ -1,45 +1,21 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import type { Span } from '../../../grammar/source/span.ts';
 import type {
+  Answer,
   NodeConfiguration,
   NotifyScript,
+  ServiceStop,
+  StoppedCheck,
   SyncGroup,
   VrrpInstance,
   VrrpScript,
 } from '../node-configuration.ts';
 import type { ReadScript } from '../tracking/acting-scripts.ts';
-import type { BoundDirective } from '../words/bound-directive.ts';
 import { commandsRun } from './commands-run.ts';
 import { knownServers, namesOf, unitOfProcess, unitsOfAgent } from './server-names.ts';
 import { foundIn, idiomOf, serviceCallsOf } from './service-idioms.ts';
 
 /** States without the addresses. */
 const standing = ['backup', 'fault', 'stop'] as const;
-
-/** A notify script that stops a service on a node without the addresses. */
-export interface ServiceStop {
-  readonly unit: string;
-  /** The first of these states in which it does. */
-  readonly state: (typeof standing)[number];
-  readonly from: BoundDirective;
-  /** In FAULT another script starts it again. */
-  readonly startsInFault: boolean;
-  /** The place in its file. */
-  readonly at?: Span;
-}
-
-/** A check that fails where notify scripts have stopped its service. */
-export interface StoppedCheck {
-  readonly kind: 'script' | 'process';
-  readonly name: string;
-  /** The block of the instance or sync group with the notify script. */
-  readonly owner: BoundDirective;
-  readonly stop: ServiceStop;
-  /** Whether it asks for nothing else, or only has the name of the service or asks this node. */
-  readonly asks: Answer;
-  /** How long after the stop it fails. */
-  readonly failsAfterMs: number;
-}
 
 /** The checks of a node that ask for a service which a notify script of the same node stops. */
 export function stoppedChecks(configuration: NodeConfiguration, read: ReadScript): StoppedCheck[] {
@@ -93,8 +69,6 @@ function someCalls(argv: readonly string[]) {
   const calls = serviceCallsOf(argv);
   return calls.length > 0 ? calls : undefined;
 }
-
-type Answer = 'only' | 'also' | 'perhaps';
 
 /** Commands of a check that ask for nothing. */
 const plumbing = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?)(?: |$)/;

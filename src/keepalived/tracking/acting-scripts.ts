@@ -1,27 +1,11 @@
-import type { Span } from '../../../grammar/source/span.ts';
-import type { RealServer, VirtualServer } from '../lvs/lvs-configuration.ts';
-import type { NodeConfiguration, NotifyScript } from '../node-configuration.ts';
+import type { VirtualServer } from '../lvs/settle-virtual-server.ts';
+import type { ActingScript, NodeConfiguration, NotifyScript } from '../node-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
-import { type KeepalivedCall, keepalivedCallsIn } from './keepalived-calls.ts';
+import { keepalivedCallsIn } from './keepalived-calls.ts';
 import { startedFiles } from './started-files.ts';
 
 /** The text of a script on its node; undefined where the copy of the node's files does not have it. */
 export type ReadScript = (path: string) => { readonly name: string; readonly text: string } | undefined;
-
-/** A command of the configuration that starts or stops Keepalived itself. */
-export interface ActingScript {
-  /** `vrrp_script chk_db`, `notify_fault of VI_1`. */
-  readonly what: string;
-  /** Of a vrrp_script. */
-  readonly check?: string;
-  /** Of a notify_down. */
-  readonly server?: RealServer | undefined;
-  readonly from: BoundDirective;
-  /** Undefined: its files are not known. */
-  readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
-  /** The place in its file. */
-  readonly at?: Span;
-}
 
 /** A check of Keepalived itself, which succeeds as long as there is anybody to run it. */
 const asks = /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/])?keepalived(?:\.service)?$/;

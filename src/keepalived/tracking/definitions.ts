@@ -1,12 +1,12 @@
 import { rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { GlobalDefinitions, VrrpScript } from '../node-configuration.ts';
+import type { GlobalDefinitions } from '../global-settings.ts';
 import { argumentOf, type BoundDirective } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 import { nameOf } from '../words/unknown-keyword.ts';
 import { type BfdInstance, readBfdInstance } from './bfd-instance.ts';
 import { readTrackFile, readTrackProcess, type TrackedFile, type TrackedProcess } from './tracked-objects.ts';
-import { readVrrpScript } from './vrrp-script.ts';
+import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 
 /** What instances and groups may track by name. Filled in the order of the text: what is tracked must be defined before. */
 export class Definitions {

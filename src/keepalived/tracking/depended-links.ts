@@ -1,4 +1,4 @@
-import type { VrrpInstance } from '../node-configuration.ts';
+import type { VrrpInstance } from '../instances/vrrp-instance.ts';
 
 /**
  * The interfaces, other than its own, whose loss puts an instance into FAULT without any track_interface: those of its addresses,

@@ -1,12 +1,4 @@
-/** What a script does to Keepalived itself. */
-export interface KeepalivedCall {
-  /** A restart is a start. */
-  readonly verb: 'start' | 'stop';
-  /** Counted from 1. */
-  readonly line: number;
-  /** Whether the script ends with an error after it. */
-  readonly fails: boolean;
-}
+import type { KeepalivedCall } from '../node-configuration.ts';
 
 // node_look_into in templates/scripts/preflight.sh has the same expressions, for the files on the nodes. One test asks both.
 

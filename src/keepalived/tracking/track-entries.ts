@@ -3,12 +3,24 @@ import { type TrackKeyword, trackWeights } from '../../../grammar/directives/ent
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import type { Span } from '../../../grammar/source/span.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { TrackEntry } from '../node-configuration.ts';
 import { type BlockContent, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import { type ReadingLog, usedValue } from '../words/reading-log.ts';
 import { readLeadingWhole } from '../words/values.ts';
 import { indentOf, stretch } from '../words/word-text.ts';
 import type { Definitions } from './definitions.ts';
+
+/** An entry of a track_* block. */
+export interface TrackEntry {
+  readonly name: string;
+  /** 0 is a hard condition: a failure means FAULT. */
+  readonly weight: number;
+  readonly reverse: boolean;
+  /** A BFD session that Keepalived never opens: it is always down. */
+  readonly isNeverUp?: true;
+  readonly from: BoundDirective;
+}
+/** What an instance or a sync group tracks. */
+export type TrackLists = ReturnType<typeof readTrackLists>;
 
 /** The weight that an entry without its own takes, or undefined when nothing of that name is known yet. */
 export type DefaultWeight = (name: string, entry: BoundDirective) => Weight | undefined;

@@ -1,6 +1,5 @@
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import type { ScriptUser } from '../node-configuration.ts';
 import {
   argumentOf,
   argumentSpan,
@@ -13,6 +12,14 @@ import { allowed, readLeadingWhole, readLenientWhole, readSecondsWordMs } from '
 import { stretch } from '../words/word-text.ts';
 import { shellPart } from './needs-shell.ts';
 import { isNoProgram, openedPath, readScriptCall, type ScriptCall } from './script-string.ts';
+
+export interface ScriptUser {
+  readonly user: string;
+  readonly group?: string;
+}
+
+/** A check that Keepalived runs again and again. */
+export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 
 /** Reads a vrrp_script block. Undefined when Keepalived removes it: it has no usable command. */
 export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {

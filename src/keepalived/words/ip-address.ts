@@ -89,3 +89,9 @@ function groupsOf(text: string): number[] | undefined {
   }
   return groups;
 }
+
+/** 224.0.0.0/4, or ff00::/8; of that, the link-local ones have a 2 as second half of their second octet. */
+export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-local'): boolean {
+  if (family === 'ipv4') return value >> 28n === 14n;
+  return value >> 120n === 0xffn && (scope === 'any' || ((value >> 112n) & 15n) === 2n);
+}

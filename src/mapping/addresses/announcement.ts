@@ -1,8 +1,9 @@
 import { configuredIn } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
+import { fatesOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
-import { fatesOf, type Rule, type RuleFate } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import type { MovingAddress, MovingGroup } from './moving-group.ts';
 
 /**

@@ -2,9 +2,10 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
+import { type Contribution, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { isRun, type NotifyOwner } from '../notify/notify-owners.ts';
-import { type Contribution, placesOf } from '../rule.ts';
+import type { NotifyOwner } from '../notify/notify-owners.ts';
+import { isRun } from './moving-group.ts';
 
 /** The call of a cloud's command line tool that moves an address or a route, and the agent that does it in Pacemaker. */
 interface CloudCall {

@@ -3,8 +3,9 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
+import { type Contribution, fatesOf, originOf, placesOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type Contribution, fatesOf, originOf, placesOf, type Rule, type RuleFate } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import type { MovingGroup } from './moving-group.ts';
 
 const name = 'instance';

@@ -13,12 +13,11 @@ import {
   type MadeInterface,
   virtualInterfacesOf,
 } from '../../keepalived/instances/virtual-interfaces.ts';
-import type { VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
+import type { NotifyScript, VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { addressKey, isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import type { AddressForm } from '../../plan/address-forms.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { isRun } from '../notify/notify-owners.ts';
 
 /** A failover group with addresses, or with scripts, routes or rules of its active node, and the ids of its elements in Pacemaker. */
 export interface MovingGroup {
@@ -253,4 +252,9 @@ function interfacesOf(
     if (name !== undefined) found[node] = name;
   }
   return found;
+}
+
+/** One event does not exist without VRRP; its lines have a default fate. */
+export function isRun({ event }: NotifyScript): boolean {
+  return event !== 'master_rx_lower_pri';
 }

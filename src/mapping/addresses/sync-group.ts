@@ -3,8 +3,9 @@ import { defaultRelease, isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import { childrenNamed, entriesOf } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
+import { fatesOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { fatesOf, type Rule, type RuleContext, type RuleFate } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { partialExample, trackingOf } from '../tracking/tracking.ts';
 
 export const syncGroup: Rule = {

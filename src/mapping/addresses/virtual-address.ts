@@ -6,18 +6,11 @@ import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
 import type { AddressForm } from '../../plan/address-forms.ts';
+import { type Contribution, fatesOf, leftToDo, originOf, placesOf, type RuleFate } from '../contribution.ts';
 import { agentFiles, primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { scoresOf } from '../placement/scores.ts';
-import {
-  type Contribution,
-  fatesOf,
-  leftToDo,
-  originOf,
-  placesOf,
-  type Rule,
-  type RuleFate,
-} from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import { agentOfAddress, needlessOptions } from './address-agent.ts';
 import { buildList } from './address-list.ts';
 import { type AddressLoss, labelOf, lossesOf } from './address-losses.ts';

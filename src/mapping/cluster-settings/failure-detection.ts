@@ -9,9 +9,10 @@ import { secondsInWords } from '../../plan/seconds-in-words.ts';
 import { agentOfAddress } from '../addresses/address-agent.ts';
 import { isPlain } from '../addresses/address-list.ts';
 import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
+import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { fatesOf, originOf, type Rule, type RuleContext, type RuleFate } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'failure-detection';
 

@@ -1,14 +1,16 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { Span } from '../../../grammar/source/span.ts';
-import type { CompanionFencing, FenceDevice, FencedNode, Service } from '../../companion/companion.ts';
-import { fenceKinds } from '../../companion/fence-kinds.ts';
+import { fenceKinds } from '../../companion/choices.ts';
+import type { CompanionFencing, FenceDevice, FencedNode } from '../../companion/fencing-shape.ts';
 import { companionFindings } from '../../companion/findings.ts';
+import type { Service } from '../../companion/service-shape.ts';
 import type { ManualStep, PlanSecret, Primitive } from '../../plan/plan.ts';
 import { attributesOf } from '../../plan/secrets.ts';
+import { type Contribution, originOf, placesOf } from '../contribution.ts';
 import { primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { scoresOf } from '../placement/scores.ts';
-import { type Contribution, originOf, placesOf, type Rule, type RuleContext } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { holdsData } from '../services/data-agents.ts';
 
 const rule = 'fencing';

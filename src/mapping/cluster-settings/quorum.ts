@@ -1,8 +1,9 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
-import type { QuorumPolicy } from '../../companion/companion.ts';
+import type { QuorumPolicy } from '../../companion/choices.ts';
 import type { ClusterSettings, Origin } from '../../plan/plan.ts';
+import { originOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { originOf, type Rule, type RuleContext } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { overruled } from './transport.ts';
 
 const name = 'quorum';

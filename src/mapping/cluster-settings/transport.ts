@@ -3,14 +3,15 @@ import { mostLinks, movingAddresses, otherPeers } from '../../cluster/cluster-no
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { wrongSources } from '../../cluster/source-addresses.ts';
 import { copiedNodes } from '../../cluster/whose-file.ts';
-import type { Located } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
+import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { addressKey } from '../../keepalived/words/ip-address.ts';
 import type { TranslateOptions } from '../../translation.ts';
+import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { fatesOf, originOf, type Rule, type RuleFate } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 
 const name = 'transport';
 

@@ -1,9 +1,10 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
+import { type Contribution, fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { cloneOf, onlyOn, primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type Contribution, fatesOf, originOf, type Rule, type RuleFate } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import { runsWith } from '../services/service-resources.ts';
 import { checkScriptPath, quorumScriptPath } from './ldirectord/command-scripts.ts';
 import { ldirectordFilePath, ldirectordFiles } from './ldirectord/ldirectord-file.ts';

@@ -6,8 +6,9 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
+import { type Contribution, carriedByHand, fatesOf, globalLines } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type Contribution, carriedByHand, fatesOf, globalLines, type Rule } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import { checkerFilePath } from './checker-unit.ts';
 
 export const syncDaemon: Rule = {

@@ -2,18 +2,17 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import { type CheckerFile, checkerFile, checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
-import { defaultFateOf, isCheckerSetting } from '../default-fates.ts';
-import { pacemakerFindings } from '../findings.ts';
 import {
   type Contribution,
   fatesInWords,
   fatesOf,
   originOf,
   placesOf,
-  type Rule,
-  type RuleContext,
   type RuleFate,
-} from '../rule.ts';
+} from '../contribution.ts';
+import { defaultFateOf, isCheckerSetting } from '../default-fates.ts';
+import { pacemakerFindings } from '../findings.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from './checker-unit.ts';
 
 const name = 'virtual-server';

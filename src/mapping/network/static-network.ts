@@ -4,7 +4,8 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { fatesOf, placesOf, type Rule } from '../rule.ts';
+import { fatesOf, placesOf } from '../contribution.ts';
+import type { Rule } from '../rule.ts';
 import { addressWord, familyOption, ipWords, routeCommand, ruleWords } from './ip-words.ts';
 import { addressSection, routeSection, ruleSection } from './networkd-sections.ts';
 

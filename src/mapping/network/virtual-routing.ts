@@ -4,8 +4,9 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Route, RoutingRule } from '../../keepalived/routing/routing-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { type Contribution, carriedByHand, fatesOf, originOf } from '../contribution.ts';
 import { ignoringFailures, primitive } from '../elements.ts';
-import { type Contribution, carriedByHand, fatesOf, originOf, type Rule, type RuleContext } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import {
   heartbeatParameters,
   networkWord,

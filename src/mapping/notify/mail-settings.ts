@@ -2,7 +2,7 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { argumentsOf, type BoundDirective, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { isCarried } from '../carried-values.ts';
-import { globalLines } from '../rule.ts';
+import { globalLines } from '../contribution.ts';
 import { joinArguments } from '../script-arguments.ts';
 import type { NotifyOwner } from './notify-owners.ts';
 

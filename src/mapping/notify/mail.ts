@@ -4,17 +4,10 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { readBoolean } from '../../keepalived/words/values.ts';
 import type { Alert, FateInWords } from '../../plan/plan.ts';
+import { fatesInWords, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
 import { defaultFateOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
-import {
-  fatesInWords,
-  fatesOf,
-  globalLines,
-  originOf,
-  type Rule,
-  type RuleContext,
-  type RuleFate,
-} from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import {
   type MailAcrossNodes,

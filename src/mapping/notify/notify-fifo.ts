@@ -1,16 +1,9 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import { type Contribution, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
 import { clonedOn, primitive } from '../elements.ts';
-import {
-  type Contribution,
-  fatesOf,
-  globalLines,
-  originOf,
-  type Rule,
-  type RuleContext,
-  type RuleFate,
-} from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { accountWords, fifosOf } from './notify-owners.ts';
 

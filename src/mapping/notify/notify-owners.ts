@@ -7,7 +7,7 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
+import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
 import { joinArguments, nodeWords } from '../script-arguments.ts';
 
 /** What one node configures for an instance or a sync group: its notify scripts and mail. */
@@ -61,11 +61,6 @@ export function ownersToTell(
         members.some(({ configured }) => configured.scripts.some(isRun)) ||
         fifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
     );
-}
-
-/** One event does not exist without VRRP; its lines have a default fate. */
-export function isRun({ event }: NotifyScript): boolean {
-  return event !== 'master_rx_lower_pri';
 }
 
 /** The FIFOs of one node for VRRP, in the order in which Keepalived writes to them. */

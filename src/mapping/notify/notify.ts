@@ -4,11 +4,12 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { cloudCallOf, cloudFindings, cloudReason } from '../addresses/cloud-addresses.ts';
+import { isRun } from '../addresses/moving-group.ts';
+import { type Contribution, fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { clonedOn, ignoringFailures, primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type Contribution, fatesOf, originOf, type Rule, type RuleContext, type RuleFate } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import {
-  isRun,
   type NotifyMember,
   type NotifyOwner,
   notifyOwners,

@@ -2,7 +2,8 @@ import type { GlobalDefinitions } from '../../keepalived/global-settings.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-systemd.ts';
-import { fatesOf, globalLines, type Rule, type RuleFate } from '../rule.ts';
+import { fatesOf, globalLines, type RuleFate } from '../contribution.ts';
+import type { Rule } from '../rule.ts';
 
 export const processScripts: Rule = {
   name: 'process-scripts',

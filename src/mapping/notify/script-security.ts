@@ -1,6 +1,7 @@
 import type { NeededScript } from '../../plan/plan.ts';
+import { fatesOf, globalLines } from '../contribution.ts';
 import { neededScripts } from '../needed-scripts.ts';
-import { fatesOf, globalLines, type Rule } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 
 export const scriptSecurity: Rule = {
   name: 'script-security',

@@ -1,4 +1,4 @@
-import type { Located } from '../../companion/companion.ts';
+import type { Located } from '../../companion/shape.ts';
 
 /**
  * Circles of names that wait for each other, each with its steps from one name back to it. A name is in one circle at most:

@@ -1,6 +1,8 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import type { Companion, Parameter, Service } from '../../companion/companion.ts';
+import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
+import type { Parameter } from '../../companion/parameters.ts';
+import type { Service } from '../../companion/service-shape.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { circlesIn } from './circles.ts';
 import { fsidsTwice } from './nfs-exports.ts';

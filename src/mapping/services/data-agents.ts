@@ -1,4 +1,4 @@
-import type { Service } from '../../companion/companion.ts';
+import type { Service } from '../../companion/service-shape.ts';
 
 /**
  * Agents that open data which only one node may write at a time, by the last part of their names. A node that only seems

@@ -2,8 +2,9 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { Companion, FollowingInstance } from '../../companion/companion.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { originOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { originOf, type Rule } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import { groupNamed } from './companion-names.ts';
 
 const name = 'followed resource';

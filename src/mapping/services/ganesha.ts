@@ -1,4 +1,4 @@
-import type { GaneshaService } from '../../companion/companion.ts';
+import type { GaneshaService } from '../../companion/service-shape.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-systemd.ts';
 import { quoteText } from '../../shell/quote-text.ts';

@@ -1,11 +1,11 @@
 import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
-import type { ActingScript } from '../../keepalived/tracking/acting-scripts.ts';
+import type { ActingScript, NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { ManualStep } from '../../plan/plan.ts';
+import { type Contribution, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type Contribution, placesOf, type Rule } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',

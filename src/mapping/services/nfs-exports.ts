@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import type { NfsExport, Service } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
+import type { NfsExport, Service } from '../../companion/service-shape.ts';
 
 /** More exports than a companion file can have. */
 const step = 10_000;

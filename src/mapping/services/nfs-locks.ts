@@ -1,4 +1,4 @@
-import type { NfsService } from '../../companion/companion.ts';
+import type { NfsService } from '../../companion/service-shape.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-systemd.ts';
 import { quoteText } from '../../shell/quote-text.ts';

@@ -1,9 +1,10 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { fatesOf, type RuleFate } from '../contribution.ts';
 import { nodesInWords } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { lineOf } from '../placement/taking-back.ts';
-import { fatesOf, type Rule, type RuleContext, type RuleFate } from '../rule.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 import { type CalledService, scriptsOf } from './called-services.ts';
 import { serviceInWords } from './placed-service.ts';
 import { runService } from './service.ts';

@@ -1,5 +1,5 @@
 import type { Span } from '../../../grammar/source/span.ts';
-import type { NeededBy, Service } from '../../companion/companion.ts';
+import type { NeededBy, Service } from '../../companion/service-shape.ts';
 import type { Origin } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { groupNamed, neededByGroup } from './companion-names.ts';

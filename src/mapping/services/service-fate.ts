@@ -1,5 +1,5 @@
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import type { RuleFate } from '../rule.ts';
+import type { RuleFate } from '../contribution.ts';
 import { fatesOfDefinition } from '../tracking/definition-fates.ts';
 
 interface ServiceWords {

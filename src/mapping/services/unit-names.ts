@@ -1,9 +1,9 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import type { Service } from '../../companion/companion.ts';
+import type { Service } from '../../companion/service-shape.ts';
 import { unitsOfAgent } from '../../keepalived/services/server-names.ts';
 import type { PlanBody } from '../../plan/plan.ts';
+import { spanOfPlace } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { spanOfPlace } from '../rule.ts';
 
 export function unitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];

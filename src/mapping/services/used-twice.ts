@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import type { Service } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
+import type { Service } from '../../companion/service-shape.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { groupNamed } from './companion-names.ts';

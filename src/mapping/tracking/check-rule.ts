@@ -2,21 +2,21 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { TrackedKind } from '../../keepalived/election/contender.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
-import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, LocationRule, Origin } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { originOf } from '../contribution.ts';
 import { clonedOn, type PrimitiveParts, primitive } from '../elements.ts';
-import { originOf, type Rule, type RuleContext } from '../rule.ts';
-import type { ObjectCheck, Variant } from './checks.ts';
-import { type DefinitionFate, definitionFates, differing, entryFates } from './definition-fates.ts';
-import { conditionOf, effectInWords } from './track-scores.ts';
+import type { Rule, RuleContext } from '../rule.ts';
+import type { Definition, ObjectCheck, Variant } from './checks.ts';
+import {
+  type DefinitionFate,
+  definitionFates,
+  differing,
+  effectInWords,
+  entryFates,
+} from './definition-fates.ts';
+import { conditionOf } from './track-scores.ts';
 import { checkKeyOf, configuredNodes, rulesPerNode, type TrackEffect, trackingOf } from './tracking.ts';
-
-/** A tracked object by its name, with the block that defines it; an interface has none. */
-export interface Definition {
-  readonly name: string;
-  readonly directive?: BoundDirective;
-}
 
 /** Objects that an agent monitors on nodes, with the result in a node attribute, and whose weight becomes location rules. */
 export interface CheckKind<One extends Definition = Definition> {

@@ -5,11 +5,12 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { FateInWords } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { fatesInWords, fatesOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { fatesInWords, fatesOf, type RuleContext, type RuleFate } from '../rule.ts';
-import type { CheckKind, Definition, PlacedChecks } from './check-rule.ts';
-import type { ObjectCheck } from './checks.ts';
-import { effectInWords } from './track-scores.ts';
+import type { RuleContext } from '../rule.ts';
+import type { CheckKind, PlacedChecks } from './check-rule.ts';
+import type { Definition, ObjectCheck } from './checks.ts';
+import { conditionOf } from './track-scores.ts';
 import { checkKeyOf, partialExample, type TrackEffect, trackingOf } from './tracking.ts';
 
 /** The fate of a block that defines a tracked object, and of its lines by their keywords; a reason alone means equivalent. */
@@ -134,4 +135,15 @@ export function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<D
       help: 'if they are meant to be one check, make them the same on all nodes',
     });
   });
+}
+
+/** An effect as a location rule, in words. */
+export function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
+  if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is other than 0'}`;
+  if (!states)
+    return `score changed by the value of ${name} times ${reverse ? -weight : weight}; cannot run where that is -254 or less`;
+  const { score, when } = conditionOf({ weight, reverse });
+  const state = `where ${name} ${states[when][2]}`;
+  if (score === '-INFINITY') return `cannot run ${state}`;
+  return `score ${score > 0 ? '+' : ''}${score} ${state}`;
 }

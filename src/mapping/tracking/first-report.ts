@@ -1,7 +1,8 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { Constraint } from '../../plan/plan.ts';
+import { originOf } from '../contribution.ts';
 import { basesOf } from '../placement/scores.ts';
-import { originOf, type Rule } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 
 const name = 'first-report';
 

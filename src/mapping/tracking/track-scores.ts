@@ -1,5 +1,4 @@
 import type { LocationRule } from '../../plan/plan.ts';
-import type { CheckKind } from './check-rule.ts';
 import type { TrackEffect } from './tracking.ts';
 
 /**
@@ -13,17 +12,6 @@ export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'r
   if (weight === 0) return { score: '-INFINITY', when: reverse ? 'up' : 'down' };
   const sign = reverse ? -1 : 1;
   return weight > 0 ? { score: weight * sign, when: 'up' } : { score: weight * sign, when: 'down' };
-}
-
-/** An effect as a location rule, in words. */
-export function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
-  if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is other than 0'}`;
-  if (!states)
-    return `score changed by the value of ${name} times ${reverse ? -weight : weight}; cannot run where that is -254 or less`;
-  const { score, when } = conditionOf({ weight, reverse });
-  const state = `where ${name} ${states[when][2]}`;
-  if (score === '-INFINITY') return `cannot run ${state}`;
-  return `score ${score > 0 ? '+' : ''}${score} ${state}`;
 }
 
 /** How much weights change a node's priority. */

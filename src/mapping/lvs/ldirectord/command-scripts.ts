@@ -1,4 +1,4 @@
-import type { VirtualServer } from '../../../keepalived/lvs/lvs-configuration.ts';
+import type { VirtualServer } from '../../../keepalived/lvs/settle-virtual-server.ts';
 import type { NotifyScript } from '../../../keepalived/node-configuration.ts';
 import { quoteText } from '../../../shell/quote-text.ts';
 import { isMark, protocolOf, type Served, serverName, servicesOf } from './services.ts';

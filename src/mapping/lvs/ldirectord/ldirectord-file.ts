@@ -1,6 +1,6 @@
-import type { VirtualServer } from '../../../keepalived/lvs/lvs-configuration.ts';
+import type { VirtualServer } from '../../../keepalived/lvs/settle-virtual-server.ts';
 import { argumentOf, type BoundDirective } from '../../../keepalived/words/bound-directive.ts';
-import { globalLines } from '../../rule.ts';
+import { globalLines } from '../../contribution.ts';
 import { checkScript, quorumScript } from './command-scripts.ts';
 import { Losses } from './losses.ts';
 import { servicesOnce } from './services.ts';

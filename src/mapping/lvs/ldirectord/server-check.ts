@@ -1,11 +1,7 @@
 import { entryIn } from '../../../../grammar/source/table-entry.ts';
-import type {
-  CheckedUrl,
-  Checker,
-  HttpCheck,
-  RealServer,
-  VirtualServer,
-} from '../../../keepalived/lvs/lvs-configuration.ts';
+import type { CheckedUrl, Checker, HttpCheck } from '../../../keepalived/lvs/checker.ts';
+import type { RealServer } from '../../../keepalived/lvs/servers-in-order.ts';
+import type { VirtualServer } from '../../../keepalived/lvs/settle-virtual-server.ts';
 import { checkScriptPath } from './command-scripts.ts';
 import type { Losses } from './losses.ts';
 import type { Settings } from './virtual-section.ts';

@@ -1,4 +1,4 @@
-import type { VirtualServer } from '../../../keepalived/lvs/lvs-configuration.ts';
+import type { VirtualServer } from '../../../keepalived/lvs/settle-virtual-server.ts';
 import { formatIpAddress, type IpAddress } from '../../../keepalived/words/ip-address.ts';
 import type { Losses } from './losses.ts';
 

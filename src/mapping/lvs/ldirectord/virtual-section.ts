@@ -1,4 +1,6 @@
-import type { Checker, RealServer, VirtualServer } from '../../../keepalived/lvs/lvs-configuration.ts';
+import type { Checker } from '../../../keepalived/lvs/checker.ts';
+import type { RealServer } from '../../../keepalived/lvs/servers-in-order.ts';
+import type { VirtualServer } from '../../../keepalived/lvs/settle-virtual-server.ts';
 import { argumentsOf } from '../../../keepalived/words/bound-directive.ts';
 import { quorumScriptPath } from './command-scripts.ts';
 import type { Losses } from './losses.ts';

@@ -1,3 +1,9 @@
+// What kp2pcm.yaml may choose from. Apart from its readers, which are loaded only if there is such a file.
+
+/** Pacemaker 3 says `fence` for `suicide`. */
+export const quorumPolicies = ['ignore', 'stop', 'freeze', 'suicide', 'fence', 'demote'] as const;
+export type QuorumPolicy = (typeof quorumPolicies)[number];
+
 /**
  * A kind of fencing device by a short name.
  *
