@@ -1,18 +1,17 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { inOwnTree } from '../grammar/reader/include-paths.ts';
+import { inOwnTree } from '../grammar/reader/includes.ts';
 import { type NodeText, readNode } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileTree } from '../grammar/source/file-tree.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
-import { hasCommandPassword } from './keepalived/command-passwords.ts';
-import { notAConfiguration } from './keepalived/mistakes/not-a-configuration.ts';
+import { notAConfiguration } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
+import { hasCommandPassword } from './keepalived/secrets.ts';
 import { stoppedChecks } from './keepalived/services/stopped-checks.ts';
-import { actingScripts, type ReadScript } from './keepalived/tracking/acting-scripts.ts';
+import { actingScripts, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
-import { conditionsWithoutNode } from './keepalived/words/conditions.ts';
-import { withoutSuperseded } from './keepalived/words/superseded.ts';
+import { conditionsWithoutNode, withoutSuperseded } from './keepalived/words/one-mistake-one-message.ts';
 import { shownSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 

@@ -1,7 +1,6 @@
 import type { NodeText } from '../grammar/reader/read-node.ts';
-import { withoutCommandPasswords } from './keepalived/command-passwords.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { maskedSecret } from './keepalived/secrets.ts';
+import { maskedSecret, withoutCommandPasswords } from './keepalived/secrets.ts';
 import type { ShownSource } from './translation.ts';
 
 /** A line with a password: everything after the keyword is masked. Common misspellings of the keyword are included. */

@@ -3,7 +3,7 @@ import { codesOf, type Diagnostic, report, sortDiagnostics } from '../grammar/so
 import { clusterFindings } from './cluster/findings.ts';
 import { withAccepted } from './companion/accepted.ts';
 import type { Companion } from './companion/companion.ts';
-import { useFindings } from './diagnostics/use-findings.ts';
+import { useFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';

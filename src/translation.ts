@@ -4,8 +4,8 @@ import type { FileTree } from '../grammar/source/file-tree.ts';
 import type { Release } from '../grammar/source/release.ts';
 import type { QuorumPolicy } from './companion/choices.ts';
 import type { Companion } from './companion/companion.ts';
-import type { ElectionGroup } from './keepalived/election/contender.ts';
-import type { AddressForm } from './plan/address-forms.ts';
+import type { ElectionGroup } from './keepalived/election.ts';
+import type { AddressForm } from './plan/contents.ts';
 import type { Plan } from './plan/plan.ts';
 
 /** A node of the cluster and the file that configures it. */

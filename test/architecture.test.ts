@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
+import { groupedBy } from '../grammar/source/grouped.ts';
 
 const root = new URL('../', import.meta.url);
 
@@ -68,7 +69,7 @@ function namesOnlyTypes(clause: ts.ImportClause | ts.NamedExportBindings | undef
 
 const imports = product.flatMap(importsOf);
 
-/** `src/mapping/cluster-settings/quorum.ts` → `mapping`; a file directly in src is an area by itself. */
+/** `src/mapping/cluster-settings/transport.ts` → `mapping`; a file directly in src is an area by itself. */
 function roomOf(path: string): string {
   const [top = '', second = '', ...rest] = path.split('/');
   if (top !== 'src') return top;
@@ -181,6 +182,21 @@ describe('the areas of the source', () => {
     expect(wrong).toEqual([]);
   });
 
+  it('have no files that import each other, not even for types', () => {
+    const importsByFile = groupedBy(imports, ({ from }) => from);
+    const done = new Set<string>();
+    const circles: string[] = [];
+    const visit = (path: string, way: readonly string[]): void => {
+      if (way.includes(path)) circles.push([...way.slice(way.indexOf(path)), path].join(' → '));
+      else if (!done.has(path)) {
+        for (const { to } of importsByFile.get(path) ?? []) visit(to, [...way, path]);
+        done.add(path);
+      }
+    };
+    for (const { path } of product) visit(path, []);
+    expect(circles).toEqual([]);
+  });
+
   it('are all known to the rule above', () => {
     const rooms = new Set(product.map(({ path }) => roomOf(path)));
     expect([...rooms].sort()).toEqual(Object.keys(mayUse).sort());
@@ -209,7 +225,7 @@ describe('the areas of the source', () => {
 
   it('start other programs in one place, which only the command line loads', () => {
     const starting = imports.filter(({ to, typeOnly }) => !typeOnly && /^(?:node:)?child_process$/.test(to));
-    expect(starting.map(({ from }) => from)).toEqual(['src/cli/verify/run-program.ts']);
+    expect(starting.map(({ from }) => from)).toEqual(['src/cli/verify/crm-simulation.ts']);
   });
 
   it('are reached by imports that say the file, so that Node finds it unaided', () => {
@@ -243,13 +259,12 @@ describe('the core', () => {
   });
 });
 
-/** Lines that a file may have without a reason; a stage's cases are many, and read one by one. */
-const limitOf = (path: string) => (path.startsWith('test/') ? 400 : 300);
+/** Lines that a file may have without a reason. A source has a whole subject: length does not frighten, hunting does. */
+const limitOf = (path: string) =>
+  path.startsWith('test/') ? 400 : path.startsWith('templates/') ? 300 : 750;
 
 /** Longer ones, each with the reason why it is one thing. */
 const longFiles: Readonly<Record<string, string>> = {
-  'grammar/reader/read-node.ts':
-    "one state machine after Keepalived's own line pipeline, whose steps share their state",
   'templates/agents/IPaddr2': 'an OCF agent is one file by nature',
   'templates/agents/notify': 'the same',
   'templates/agents/parts/watch.py': 'one process on each node, which is one file there',

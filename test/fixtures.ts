@@ -1,13 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { companionName } from '../src/cli/companion-file.ts';
 import { diskFileTree, type GivenFile } from '../src/cli/disk-file-tree.ts';
-import { resolveInputs } from '../src/cli/inputs.ts';
+import { companionName, resolveInputs } from '../src/cli/inputs.ts';
 import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { runCli } from '../src/cli/run.ts';
-import type { Companion } from '../src/companion/companion.ts';
-import { readCompanion } from '../src/companion/read-companion.ts';
+import { type Companion, readCompanion } from '../src/companion/companion.ts';
 import type { ArtefactName, TranslateInput } from '../src/translation.ts';
 
 /** A directory `fixtures/THEME/CASE` with input files, case.md, perhaps options.json, and what is expected of it. */

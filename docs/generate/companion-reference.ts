@@ -1,5 +1,5 @@
 import { fenceKinds } from '../../src/companion/choices.ts';
-import { companionSchema } from '../../src/companion/read-companion.ts';
+import { companionSchema } from '../../src/companion/companion.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 import { type DocumentSchema, schemaFieldBlocks } from './schema-fields.ts';
 

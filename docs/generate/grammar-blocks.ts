@@ -1,9 +1,8 @@
 import type { ISerializedGast } from 'chevrotain';
 import type { Statement } from '../../grammar/ast/nodes.ts';
-import { parse } from '../../grammar/parse.ts';
-import { createLexer, KeepalivedParser } from '../../grammar/parser.ts';
+import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
 import { readNode } from '../../grammar/reader/read-node.ts';
-import type { Span } from '../../grammar/source/span.ts';
+import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Blocks } from './marked-blocks.ts';
 
 /** The generated parts of grammar/README.md: the stages on one small text, and the grammar itself. */

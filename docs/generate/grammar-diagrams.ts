@@ -1,6 +1,6 @@
 import type { ISerializedGast } from 'chevrotain';
 import railroad, { type Item } from 'railroad-diagrams';
-import { KeepalivedParser } from '../../grammar/parser.ts';
+import { KeepalivedParser } from '../../grammar/parse.ts';
 
 type Part = ISerializedGast & { readonly name?: string };
 

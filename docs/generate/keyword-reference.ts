@@ -4,13 +4,15 @@ import {
   isTrackKeyword,
   trackWeights,
 } from '../../grammar/directives/entries.ts';
-import { type PlacedKeyword, placedKeywords, rootTable } from '../../grammar/directives/index.ts';
 import {
   missingWordInWords,
+  type PlacedKeyword,
+  placedKeywords,
   rangeInWords,
+  rootTable,
   shapeInWords,
   tokenInWords,
-} from '../../grammar/directives/row-in-words.ts';
+} from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { defaultFateOf, possibleFates } from '../../src/mapping/default-fates.ts';

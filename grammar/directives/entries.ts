@@ -1,5 +1,4 @@
-import { cut, factsOf, rowsOf } from './keywords.ts';
-import type { EntryKind } from './spec.ts';
+import { cut, type EntryKind, factsOf, rowsOf } from './spec.ts';
 
 /** A word with a meaning in an entry. */
 export interface EntryToken {

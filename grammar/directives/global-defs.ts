@@ -1,4 +1,4 @@
-import { keywords } from './keywords.ts';
+import { keywords } from './spec.ts';
 
 /** Who is notified of changes, and how: mail, FIFOs, scripts, SNMP, D-Bus. */
 const notificationKeywords = keywords`

@@ -1,14 +1,14 @@
 import { globalDefsKeywords } from './global-defs.ts';
-import { keywords } from './keywords.ts';
+import { keywords } from './spec.ts';
+import { sslKeywords, virtualServerKeywords } from './virtual-server.ts';
 import {
   bfdInstanceKeywords,
   trackFileKeywords,
+  vrrpInstanceKeywords,
   vrrpScriptKeywords,
   vrrpSyncGroupKeywords,
   vrrpTrackProcessKeywords,
-} from './tracking.ts';
-import { sslKeywords, virtualServerKeywords } from './virtual-server.ts';
-import { vrrpInstanceKeywords } from './vrrp-instance.ts';
+} from './vrrp-instance.ts';
 
 /** garp_group { } */
 const garpGroupKeywords = keywords`

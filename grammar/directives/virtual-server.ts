@@ -1,5 +1,163 @@
-import { checks } from './checkers.ts';
-import { keywords } from './keywords.ts';
+import { type DirectiveTable, keywords } from './spec.ts';
+
+/** Where a checker connects to, and from where. All checkers with a connection share these. */
+const connectionKeywords = keywords`
+connect_ip <ADDR> | addr | 1.2.13 | Address to check. | default: real server address
+connect_port <UINT> | uint | <=1.2.1 | Port to check. | default: real server port | limits: 1..65535
+bindto <ADDR> | addr | <=1.2.1 | Source address of the check. | default: none
+bind_port <UINT> | uint | 1.2.13 | Source port of the check. | default: none | limits: 1..65535
+bind_if <IFNAME> | string | 1.3.7 | Source interface of the check. | default: none | range: < 16 chars
+connect_timeout <DECIMAL> | timer seconds | <=1.2.1 | Time allowed to connect.
+  | default: real server | limits: 0.000001..4294.967295
+fwmark <UINT> | uint | 1.2.13 | Firewall mark of the check's packets. | default: 0
+`;
+
+/** How often a checker checks. All but FILE_CHECK and BFD_CHECK share these. */
+const repetitionKeywords = keywords`
+retry <UINT> | uint | 1.3.7 | Retries before the server is considered failed.
+  | default: real server, else 1 (MISC 0, DNS 3)
+delay_before_retry <DECIMAL> | timer seconds | 1.3.7 | Wait before a retry.
+  | default: real server, else 1 (HTTP/SSL 3, DNS = delay_loop)
+warmup <DECIMAL> | timer seconds | 1.2.13 | Maximum random delay of the first check.
+  | default: real server, else delay_loop
+delay_loop <DECIMAL> | timer seconds | 1.3.7 | Time between checks.
+  | default: real server | limits: 0.000001..
+alpha | bool | 1.3.7 | Treat the server as down until the first check succeeds. | default: real server
+log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
+`;
+
+/**
+ * Both for a checker that has them since another release than most: `releases` has the keywords added in a release,
+ * `since` is for all others.
+ */
+function checkerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
+  const own = Object.entries(releases);
+  return [...connectionKeywords, ...repetitionKeywords].map((row) => {
+    const [release] = own.find(([, words]) => words.split(' ').includes(row.keyword)) ?? [since ?? row.since];
+    return { ...row, since: release };
+  });
+}
+
+/** MISC_CHECK { }: a command */
+const miscCheckKeywords = keywords`
+${repetitionKeywords}
+misc_path <SCRIPT> | script | <=1.2.1 | Command; exit 0 is up, 1 down, with misc_dynamic 2..255 is up with a
+  weight of the code minus 2.
+  | minArgs: 0 | default: none: removed | repeat: last-wins
+  | notes: only the first word is used: quote a command with arguments
+misc_timeout <UINT> | uint seconds | <=1.2.1 | Time allowed to the command.
+  | default: = delay_loop | limits: 0..4294
+misc_dynamic | flag | <=1.2.1 | The exit code sets the weight of the server.
+user <USER> [GROUP] | user | 1.3.0 | User that runs the command. | minArgs: 0 | default: script_user
+`;
+
+/** SMTP_CHECK { } */
+const smtpCheckKeywords = keywords`
+helo_name <NAME> | string | <=1.2.1 | Name for the HELO greeting.
+  | minArgs: 0 | default: smtpchecker.keepalived.org
+${checkerKeywords({
+  '1.2.17': 'connect_ip connect_port bindto bind_port fwmark',
+  '<=1.2.1': 'retry delay_before_retry',
+})}
+host | block | <=1.2.1 | One more host to check.
+  | deprecated | notes: write further SMTP_CHECK blocks instead; without a connect_timeout it has 0 in 2.2
+  | children: ${checkerKeywords({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
+`;
+
+/** UDP_CHECK { } */
+const udpCheckKeywords = keywords`
+${checkerKeywords({}, '2.1.0')}
+payload <HEX...> | hex | 2.2.0 | Bytes to send. | minArgs: 0 | default: empty | range: spaces allowed
+require_reply [HEX...] | hex | 2.1.0 | Require a reply, or one that matches.
+  | default: no | range: x = wildcard nibble
+min_reply_length <UINT> | uint | 2.2.0 | Minimum length of the reply. | default: 0 | limits: 0..65535
+max_reply_length <UINT> | uint | 2.2.0 | Maximum length of the reply. | default: 255 | limits: 0..65535
+`;
+
+/** DNS_CHECK { } */
+const dnsCheckKeywords = keywords`
+${checkerKeywords(
+  { '1.3.7': 'bind_if delay_before_retry warmup delay_loop alpha', '2.0.11': 'log_all_failures' },
+  '1.3.0',
+)}
+type A NS CNAME SOA MX TXT AAAA RRSIG DNSKEY | enum | 1.3.0 | Record type to ask for. | default: SOA
+name <NAME> | string | 1.3.0 | Name to ask for. | default: . (root) | repeat: first-wins
+`;
+
+/** FILE_CHECK { }: a tracked file */
+const fileCheckKeywords = keywords`
+track_file <NAME> | string | 2.1.0 | The track_file to follow. | notes: defined earlier
+weight <INT> [reverse / noreverse] | int | 2.1.0 | Multiplier of the file's value.
+  | minArgs: 0 | default: from track_file | limits: -2147483647..2147483647
+  | range: newer releases than 2.2 stop at 65535
+`;
+
+/** BFD_CHECK { }: a BFD session */
+const bfdCheckKeywords = keywords`
+name <NAME> | string | 2.0.0 | The bfd_instance to follow. | minArgs: 0 | notes: defined earlier
+alpha | bool | 2.0.0 | Treat the server as down until the session is up. | default: real server
+`;
+
+/** url { } */
+const urlKeywords = keywords`
+path <PATH> | string | <=1.2.1 | Path to request. | default: none: url ignored
+digest <HEX32> | hex | <=1.2.1 | Expected MD5 of the body.
+  | default: none | range: exactly 32 hex digits | repeat: first-wins
+status_code <CODE / LOW-HIGH>... | list | <=1.2.1 | Accepted status codes.
+  | minArgs: 0 | default: 200-299 | limits: 100..599
+virtualhost <NAME> | string | 1.3.6 | Host header of this url. | minArgs: 0 | default: checker
+regex <REGEX> | regex | 2.0.7 | Regular expression (PCRE2) that the body must match.
+  | minArgs: 0 | default: none | notes: re-parsed with quotes and escapes; exactly one word
+regex_no_match | flag | 2.0.7 | The body must not match the regex.
+regex_options <OPTION>... | list | 2.0.7 | Options of the regex.
+  | minArgs: 0 | default: none | range: PCRE2 option names in lower case
+regex_min_offset <UINT> | uint | 2.0.7 | First offset at which the regex may match. | minArgs: 0 | default: 0
+regex_max_offset <UINT> | uint | 2.0.7 | Last offset at which the regex may match.
+  | minArgs: 0 | default: none
+regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | minArgs: 0 | default: default
+`;
+
+/** HTTP_GET { } and SSL_GET { }; they had delay_before_retry before the others. */
+const httpKeywords = keywords`
+${checkerKeywords({ '<=1.2.1': 'delay_before_retry' })}
+nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry
+virtualhost <NAME> | string | 1.3.6 | Host header of the request. | minArgs: 0 | default: real server
+http_protocol 1.0 / 1.1 / 1.0C | enum | 2.0.17 | HTTP version of the request. | minArgs: 0 | default: 1.0
+enable_sni | bool | 1.4.3 | Send the host name in the TLS handshake (SNI).
+sni_name [NAME] | string | >2.4.3 | Name to send as SNI; turns SNI on. | default: virtualhost
+fast_recovery | bool | 2.0.17 | On recovery test only the url that failed.
+`;
+
+/** Of SSL_GET and of its url */
+const tlsCompliant = keywords`
+tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standard says. | notes: SSL_GET only
+`;
+const ofChecker = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
+
+/** HTTP_GET { } or SSL_GET { }, with what it has of its own, and its url. */
+const requestKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => keywords`
+${httpKeywords}
+${own}
+url | block | <=1.2.1 | A request and the answer that is expected. | notes: at least one
+  | children: ${[...urlKeywords, ...ofUrl]}
+`;
+
+/** The checks of a real_server. */
+const checks = keywords`
+MISC_CHECK | block | <=1.2.1 | Check by a command. | children: ${miscCheckKeywords}
+SMTP_CHECK | block | <=1.2.1 | Check by an SMTP session. | children: ${smtpCheckKeywords}
+TCP_CHECK | block | <=1.2.1 | Check by a TCP connection.
+  | children: ${checkerKeywords({ '1.2.20': 'retry delay_before_retry' })}
+PING_CHECK | block | 2.1.0 | Check by ICMP echo (ping). | children: ${checkerKeywords({}, '2.1.0')}
+UDP_CHECK | block | 2.1.0 | Check by a UDP packet. | children: ${udpCheckKeywords}
+HTTP_GET | block | <=1.2.1 | Check by HTTP requests. | notes: needs a url
+  | children: ${requestKeywords([], [])}
+SSL_GET | block | <=1.2.1 | Check by HTTPS requests. | notes: needs a url
+  | children: ${requestKeywords(tlsCompliant, ofChecker)}
+DNS_CHECK | block | 1.3.0 | Check by a DNS query. | children: ${dnsCheckKeywords}
+FILE_CHECK | block | 2.1.0 | Check by a tracked file. | children: ${fileCheckKeywords}
+BFD_CHECK | block | 2.0.0 | Check by a BFD session. | children: ${bfdCheckKeywords}
+`;
 
 /** real_server { } of a virtual server */
 const realServerKeywords = keywords`

@@ -1,10 +1,9 @@
-import { type Diagnostic, report } from '../source/diagnostic.ts';
+import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
-import type { Span } from '../source/span.ts';
-import { bufferBytes, dropsBadLines, fitting } from './file-cursor.ts';
+import { bufferBytes, dropsBadLines, fitting } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
-import { limits } from './limits.ts';
+import { limits } from './logical-text.ts';
 
 type Text = FileContent & { kind: 'text' };
 

@@ -4,27 +4,40 @@ import {
   type ReportDetails,
   type Reported,
   report,
+  type Span,
 } from '../source/diagnostic.ts';
 import { defaultRelease, isAtLeast, type Release } from '../source/release.ts';
-import type { Span } from '../source/span.ts';
-import { bracesBefore14, cutAtBrace } from './braces.ts';
-import { stripComment } from './comments.ts';
-import { definitionOf, substitute } from './definitions.ts';
-import type { FileCursor } from './file-cursor.ts';
+import { definitionOf, isSequence, parseSequence, type Round, substitute } from './definitions.ts';
+import {
+  bracesBefore14,
+  cutAtBrace,
+  type FileCursor,
+  type FormName,
+  formNotKnown,
+  stripComment,
+  takes,
+} from './file-lines.ts';
 import { readerFindings } from './findings.ts';
-import { type FormName, formNotKnown, takes } from './forms.ts';
-import { directoryOf, productionDirectory } from './include-paths.ts';
-import { isInclude, openFile, openInclude, type ReadRequest } from './includes.ts';
-import { limits } from './limits.ts';
-import type { LogicalText, ReaderLine } from './logical-text.ts';
-import { type MappedText, mappedSpan, sliceMapped } from './mapped-text.ts';
 import {
   childrenReadTwice,
+  directoryOf,
   filesInReverse,
   filesWaitForRounds,
   includeReadTwice,
-} from './repeated-include.ts';
-import { isSequence, parseSequence, type Round } from './sequences.ts';
+  isInclude,
+  openFile,
+  openInclude,
+  productionDirectory,
+  type ReadRequest,
+} from './includes.ts';
+import {
+  type LogicalText,
+  limits,
+  type MappedText,
+  mappedSpan,
+  type ReaderLine,
+  sliceMapped,
+} from './logical-text.ts';
 
 /** One node's configuration as Keepalived's line reader delivers it. */
 export interface NodeText {

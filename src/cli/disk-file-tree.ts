@@ -1,11 +1,82 @@
-import { closeSync, existsSync, openSync, readdirSync, readSync, type Stats, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { globPaths } from '../../grammar/reader/glob.ts';
-import { decodeText } from '../../grammar/source/decode-text.ts';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+  statSync,
+} from 'node:fs';
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { globPaths, inOwnTree } from '../../grammar/reader/includes.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
-import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
+import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
 import { ifReadable } from './if-readable.ts';
-import { linkFollower } from './symbolic-links.ts';
+
+/** Where a path leads. */
+interface Followed {
+  readonly path: string;
+  /** What a link on the way says, if that is no part of what was copied: a file of this machine, or none. */
+  readonly link?: string;
+}
+
+/** As many as Linux follows. */
+const mostLinks = 40;
+
+/**
+ * Follows the symbolic links of copied files. `rsync -a` and `tar` keep absolute ones, which mean a file of the node.
+ *
+ * @param copied the directories that the given files lie in
+ * @param trees the directories among them that are /etc/keepalived on their nodes
+ */
+export function linkFollower(
+  copied: readonly string[],
+  trees: readonly string[],
+): (path: string) => Followed {
+  const nodes = trees.map((directory) => ({ directory, top: topOf(directory) }));
+  nodes.sort((one, other) => other.top.length - one.top.length);
+  const isCopied = (path: string) => copied.some((directory) => isBelow(path, directory));
+  return (start) => {
+    let links = 0;
+    const follow = (path: string): Followed => {
+      const node = nodes.find(({ top }) => isBelow(path, top));
+      if (!node && !isCopied(path)) return { path };
+      const parent = follow(dirname(path));
+      const here = join(parent.path, basename(path));
+      // Fails if it is not a link.
+      const target = links < mostLinks ? ifReadable(() => readlinkSync(here)) : undefined;
+      if (target === undefined) return { ...parent, path: here };
+      links++;
+      if (!isAbsolute(target)) {
+        const near = follow(resolve(parent.path, target));
+        const isLost = node?.top !== '/' && links < mostLinks && !existsSync(near.path);
+        return isLost ? { link: target, ...near } : near;
+      }
+      const place = node && inOwnTree(`${node.directory}/keepalived.conf`, target);
+      const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
+      const own = inTree === undefined ? undefined : follow(inTree);
+      if (own && (inTree === target || existsSync(own.path))) return own;
+      // A link that was made here, among the copies.
+      if (isCopied(target) && !copied.some((directory) => isBelow('/etc/keepalived', directory)))
+        return follow(target);
+      return { path: own?.path ?? target, link: target };
+    };
+    return follow(start);
+  };
+}
+
+/** The top directory of a node's copied tree. */
+export function topOf(configuration: string): string {
+  const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
+  return configuration.slice(0, configuration.length - end.length) || '/';
+}
+
+function isBelow(path: string, directory: string): boolean {
+  const way = relative(directory, path);
+  return way !== '' && !isAbsolute(way) && way.split(sep)[0] !== '..';
+}
 
 /** No keepalived.conf comes near this; what is larger is a mistake and is not even read. */
 export const maxFileBytes = 32 * 1024 * 1024;
@@ -15,7 +86,7 @@ export type GivenFile =
   | { readonly path: string; readonly remedy?: string | undefined }
   | { readonly content: FileContent };
 
-export interface DiskFileTreeOptions {
+interface DiskFileTreeOptions {
   /** Absolute path of the directory that relative paths of the tree start from. */
   readonly root: string;
   /** Directories that lie elsewhere, by their names in the tree. */
@@ -141,4 +212,20 @@ export function statusOf(path: string): Stats | undefined {
 /** What lies in a directory, sorted; nothing if it is none or may not be read. */
 export function namesIn(directory: string): string[] | undefined {
   return ifReadable(() => readdirSync(directory).sort(compareText));
+}
+
+/** The text of a file that kp2pcm wrote, however an editor or git has saved it. */
+export function savedText(path: string): string {
+  const bytes = readFileSync(path);
+  const content = decodeText(bytes);
+  const text = content.kind === 'text' ? content.text.replace(/^\ufeff/, '') : bytes.toString('utf8');
+  return text.replaceAll('\r\n', '\n');
+}
+
+/** What an editor or git has made of a file that kp2pcm wrote, if that is plain to see. */
+export function damageOf(text: string): string | undefined {
+  if (text.includes('\0')) return 'it was saved as UTF-16: save it as UTF-8';
+  if (/^(?:<{7}|>{7}) /m.test(text))
+    return 'a merge was not finished in it: keep one version, or write the directory again with -o';
+  return undefined;
 }

@@ -1,5 +1,5 @@
-import { catalogue } from '../diagnostics/catalogue.ts';
-import { useFindings } from '../diagnostics/use-findings.ts';
+import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
+import { wrapText } from '../emit/escaped-text.ts';
 import {
   findKeywords,
   keywordPages,
@@ -8,7 +8,6 @@ import {
   suggestOption,
   tokenPages,
 } from '../emit/keyword-page.ts';
-import { wrapText } from '../emit/wrap-text.ts';
 import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
 
 const columns = 92;

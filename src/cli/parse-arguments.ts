@@ -1,7 +1,220 @@
-import { Command, CommanderError, Option } from 'commander';
-import { targetNames, targets } from '../translation.ts';
+import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
+import { quorumPolicies } from '../companion/choices.ts';
+import { addressForms } from '../plan/contents.ts';
+import {
+  lvsKeepers,
+  pcsDialects,
+  type TranslateOptions,
+  targetNames,
+  targets,
+  vmacKeepings,
+} from '../translation.ts';
+import { verifyFormats } from '../verify/report.ts';
 import { version } from '../version.ts';
-import { commandForms, type Options, unlisted } from './options.ts';
+
+const diagnosticsFormats = ['human', 'json', 'sarif', 'github'] as const;
+const diffFormats = ['text', 'markdown', 'json'] as const;
+const colorModes = ['auto', 'always', 'never'] as const;
+/** The most severe first. */
+export const severities = ['error', 'warning', 'note'] as const;
+
+/** The options of a command line; absent if not given. */
+export interface Options extends Omit<TranslateOptions, 'companion'> {
+  readonly emit?: (typeof emitted)[keyof typeof emitted];
+  readonly output?: string;
+  readonly overwrite?: boolean;
+  readonly check?: boolean;
+  readonly nodes?: readonly string[];
+  readonly bystander?: readonly string[];
+  readonly companion?: string | false;
+  readonly strict?: boolean;
+  readonly failOn?: (typeof severities)[number];
+  readonly diagnostics?: (typeof diagnosticsFormats)[number];
+  readonly color?: (typeof colorModes)[number];
+  readonly format?: string;
+  readonly texts?: boolean;
+  readonly scenarios?: number;
+  readonly seed?: number;
+}
+
+/** What `--emit` takes; the file's own name will do, too. */
+export const emitted = {
+  migrate: 'migrate.sh',
+  backup: 'backup.sh',
+  rollback: 'rollback.sh',
+  check: 'check.sh',
+  report: 'MIGRATION.md',
+  plan: 'plan.json',
+  ...targets,
+  config: 'config',
+} as const;
+
+/** Options by their flags: what they mean, and the words that they take, or what reads their value. */
+type OptionRows = Readonly<
+  Record<
+    string,
+    string | readonly [string, readonly string[] | ((word: string, before?: unknown) => unknown)]
+  >
+>;
+
+const output: OptionRows = {
+  '-o, --output <dir>': 'write all files to this directory',
+  '--overwrite': 'with -o: also replace scripts that were edited, and keep copies',
+  '--check': 'with -o: write nothing, exit with 1 if the files there differ',
+  '--texts': 'with --check: also show the differences of the files',
+  '--emit <name>': [
+    `print one file: ${Object.keys(emitted).join(', ').replace('migrate', 'migrate (default)')}`,
+    emittedNamed,
+  ],
+};
+
+/** The help only names them: it has to fit on a screen. */
+export const unlisted: ReadonlySet<string> = new Set(['--texts', '--no-companion', '--addresses <form>']);
+
+const reading: OptionRows = {
+  '--keepalived <release>': [
+    `release on the nodes: ${series[0]} to ${series.at(-1)}, or e.g. 2.2.7 (default: 2.2)`,
+    keepalivedRelease,
+  ],
+  '--nodes <a,b,...>': ['node names for one file with @id lines', nodeNames],
+};
+
+const input: OptionRows = {
+  ...reading,
+  '--bystander <a,b,...>': ['nodes without addresses: their files need no vrrp_instance', nodeNames],
+  '--companion <file>': 'fencing, services, addresses (default: kp2pcm.yaml next to FILE)',
+  '--no-companion': 'ignore kp2pcm.yaml',
+};
+
+const cluster: OptionRows = {
+  '--cluster-name <name>': ['name of the cluster (default: keepalived)', clusterName],
+  '--quorum <policy>': [`no-quorum-policy: ${quorumPolicies.join(', ')}`, quorumPolicies],
+  '--fencing <kind>': ['none: no fencing, even if kp2pcm.yaml has devices or needs them', ['none']],
+  '--manage-services': 'let Pacemaker run the services behind checks and notify scripts',
+  '--lvs <checker>': ['checker for virtual_server: keepalived (default) or ldirectord', lvsKeepers],
+  '--addresses <form>': [
+    'resources of addresses: single (one each), or list; default: by their number',
+    addressForms,
+  ],
+  '--vmac <mode>': ['virtual MAC address (use_vmac): drop (default) or macvlan', vmacKeepings],
+  '--pcs <version>': [`syntax of pcs: ${pcsDialects.join(', ')} (default: portable)`, pcsDialects],
+};
+
+const messages: OptionRows = {
+  '--fail-on <severity>': [`exit with 1 at messages this severe: ${severities.join(', ')}`, severities],
+  '--diagnostics <format>': [
+    `messages as ${diagnosticsFormats.join(', ')} (default: human)`,
+    diagnosticsFormats,
+  ],
+  '--color <when>': ['auto (default), always or never', colorModes],
+};
+
+const strict: OptionRows = {
+  '--strict': 'exit with 1 if a directive is approximate, manual or unknown',
+  ...messages,
+};
+
+const scenarios: OptionRows = {
+  '--scenarios <n>': ['at most this many, but all single events (default: 400)', wholeNumber],
+  '--seed <n>': ['select other random scenarios (default: 1)', wholeNumber],
+  '--format <format>': [`format of the result: ${verifyFormats.join(', ')}`, verifyFormats],
+  ...messages,
+};
+
+const common = { 'Input:': input, 'Cluster:': cluster };
+
+/** The commands: what each does, its arguments, and its options by their headings in the help. */
+export const commandForms = {
+  translate: {
+    does: 'Translate keepalived.conf into scripts that migrate to Pacemaker, check and roll back.',
+    takes: { '[files...]': 'one keepalived.conf per node: FILE, NODE=FILE, or - for standard input' },
+    options: { 'Output:': { ...output, ...strict }, ...common },
+  },
+  check: {
+    does: 'print only messages and the number of directives per outcome',
+    takes: { '<files...>': 'one keepalived.conf per node' },
+    options: { 'Options:': strict, ...common },
+  },
+  diff: {
+    does: 'show what a change of the configuration means for the cluster',
+    takes: {
+      '<old>': 'a keepalived.conf, a directory of them or of generated files, or NODE=FILE,NODE=FILE',
+      '<new>': 'the same',
+    },
+    options: {
+      'Options:': {
+        '--format <format>': [`format of the result: ${diffFormats.join(', ')}`, diffFormats],
+        '--texts': 'also show the differences of the generated files',
+        ...messages,
+      },
+      ...common,
+    },
+  },
+  init: {
+    does: 'print a draft of kp2pcm.yaml',
+    takes: { '<files...>': 'one keepalived.conf per node' },
+    options: { 'Options:': { ...reading, ...messages } },
+  },
+  verify: {
+    does: 'simulate failures and compare Pacemaker with Keepalived',
+    takes: { '<files...>': 'the keepalived.conf of every node' },
+    options: { 'Options:': scenarios, ...common },
+  },
+  page: {
+    does: 'print a page for browsers that shows the cluster and its failovers',
+    takes: { '[files...]': 'one keepalived.conf per node, to be in the page, without known passwords' },
+    options: { 'Options:': messages, ...common },
+  },
+  explain: {
+    does: 'explain a message or a keyword; without one, list all messages',
+    takes: {
+      '[word]': 'a message (KP101) or a keyword (priority, vrrp_script/weight)',
+    },
+    options: { 'Options:': messages },
+  },
+} as const satisfies Record<
+  string,
+  { does: string; takes: Readonly<Record<string, string>>; options: Readonly<Record<string, OptionRows>> }
+>;
+
+/** What the help says of an option of the translation, by its long flag. */
+export function meaningOf(flag: string): string {
+  const rows: OptionRows = Object.assign({}, ...Object.values(commandForms.translate.options));
+  const row = Object.entries(rows).find(([flags]) => flags.split(' ')[0] === flag)?.[1] ?? '';
+  return typeof row === 'string' ? row : row[0];
+}
+
+function emittedNamed(word: string): Options['emit'] {
+  const found = Object.entries(emitted).find((names) => names.includes(word));
+  return found?.[1] ?? refuse(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
+}
+
+/** For an option that may be repeated. */
+function nodeNames(list: string, previous: unknown = []): unknown {
+  return [previous, list.split(',').map((name) => name.trim())].flat();
+}
+
+/** Empty for the series that is assumed anyway: its releases differ in what they run. */
+function keepalivedRelease(text: string): Release | '' {
+  if (text === '2.2') return '';
+  const choices = `${series.join(', ')}, or a release such as 2.2.7`;
+  return releaseNamed(text) ?? refuse(`Allowed choices are ${choices}.`);
+}
+
+/** The rule of `pcs cluster setup`, which refuses other names without --force (measured with 0.11.5) and treats a leading hyphen as an option. */
+function clusterName(name: string): string {
+  if (/^[A-Za-z0-9_][A-Za-z0-9_-]{0,31}$/.test(name)) return name;
+  return refuse('It takes 1 to 32 letters, digits, underscores and hyphens, no hyphen first.');
+}
+
+function wholeNumber(word: string): number {
+  return /^\d{1,9}$/.test(word) ? Number(word) : refuse('It takes a whole number.');
+}
+
+function refuse(reason: string): never {
+  throw new InvalidArgumentError(reason);
+}
 
 /** A parsed command line. */
 export interface Invocation {
@@ -14,7 +227,7 @@ export interface Invocation {
 /** How diagnostics are shown: every command has this. */
 export type Presentation = Required<Pick<Options, 'diagnostics' | 'color'>>;
 
-export type ParsedArguments =
+type ParsedArguments =
   | { readonly kind: 'run'; readonly invocation: Invocation; readonly presentation: Presentation }
   /** `--help` and `--version`: text for stdout. */
   | { readonly kind: 'show'; readonly text: string }

@@ -1,19 +1,14 @@
 import type { Severity } from '../../grammar/source/diagnostic.ts';
-import { catalogue } from '../diagnostics/catalogue.ts';
-import { noColours, terminalColours } from '../diagnostics/colours.ts';
-import { renderGithub } from '../diagnostics/render-github.ts';
-import { renderHuman } from '../diagnostics/render-human.ts';
-import { renderJson } from '../diagnostics/render-json.ts';
-import { renderSarif } from '../diagnostics/render-sarif.ts';
-import { useFindings } from '../diagnostics/use-findings.ts';
-import { visibleText } from '../shell/visible-text.ts';
+import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
+import { renderGithub, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
+import { noColours, renderHuman, terminalColours } from '../diagnostics/render-human.ts';
+import { visibleText } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
 import { readStandardInput } from './disk-file-tree.ts';
 import { runExplain } from './explain-command.ts';
-import { severities } from './options.ts';
 import { runPage } from './page-command.ts';
-import { examples, type Presentation, parseArguments } from './parse-arguments.ts';
+import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
 import {
   type CliIo,
   type CommandResult,

@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
-import type { Colours } from '../diagnostics/colours.ts';
+import type { Colours } from '../diagnostics/render-human.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { emitTarget } from '../emit/target.ts';
 import { describeNodes, translate } from '../translate.ts';

@@ -1,23 +1,31 @@
 import { join, resolve } from 'node:path';
 import { doubtfulIncludes } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { useFindings } from '../diagnostics/use-findings.ts';
-import { comparePlans } from '../diff/compare-plans.ts';
-import type { ComparedArtefact } from '../diff/diff-artefacts.ts';
-import { checksumOf } from '../emit/checksums.ts';
+import { useFindings } from '../diagnostics/catalogue.ts';
+import { type ComparedArtefact, comparePlans } from '../diff/compare-plans.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { countFates, fatesInWords, groupFates } from '../emit/report-fates.ts';
+import { checksumOf } from '../emit/scripts.ts';
 import { isNotAsWritten } from '../keepalived/not-as-written.ts';
-import { addressFormsOf } from '../plan/address-forms.ts';
+import { addressFormsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
-import { givenArguments, leftOut, optionsLeftOut, reasonsOfDifference, remembered } from './bundle-origin.ts';
 import { compare, loadBundle, readBundle } from './diff-command.ts';
 import { ifReadable } from './if-readable.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
-import { alteredFiles, changedLines, type EditedFile, writeBundle } from './write-bundle.ts';
+import {
+  alteredFiles,
+  changedLines,
+  type EditedFile,
+  givenArguments,
+  leftOut,
+  optionsLeftOut,
+  reasonsOfDifference,
+  remembered,
+  writeBundle,
+} from './write-bundle.ts';
 
 /** `kp2pcm FILES…` */
 export async function runTranslate(given: Session): Promise<CommandResult> {

@@ -1,14 +1,13 @@
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
-import { similarWord } from '../../grammar/directives/suggest.ts';
+import { similarWord } from '../../grammar/directives/index.ts';
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
-import type { AddressForm } from '../plan/address-forms.ts';
+import type { AddressForm } from '../plan/contents.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
-import { companionsNotRead, readCompanionFile } from './companion-file.ts';
 import { diskFileTree, type GivenFile, namesIn, statusOf } from './disk-file-tree.ts';
-import { resolveInputs } from './inputs.ts';
-import { commandForms } from './options.ts';
+import { companionsNotRead, readCompanionFile, resolveInputs } from './inputs.ts';
+import { commandForms } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
 export interface TranslationRequest extends Session {

@@ -1,20 +1,332 @@
-import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { type Diagnostic, type Note, report, type Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election/rules-of-release.ts';
+import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
-import type { Setting } from '../keepalived/words/reading-log.ts';
+import { placeKey } from '../keepalived/secrets.ts';
 import {
-  disagreements,
-  hasWeight,
-  inTurn,
-  type Member,
-  nodesOf,
-  onOneNode,
-  placeOf,
-} from './disagreements.ts';
-import type { FailoverCluster, FailoverInstance } from './failover-cluster.ts';
+  argumentOf,
+  argumentSpan,
+  type BoundDirective,
+  childrenNamed,
+  walkBound,
+} from '../keepalived/words/bound-directive.ts';
+import type { Setting } from '../keepalived/words/reading-log.ts';
+import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
+import { effectOfSharedSource } from './cluster-nodes.ts';
+import type { FailoverCluster, FailoverInstance, MemberOf } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { withoutCopies } from './whose-file.ts';
+
+export type Member = MemberOf<VrrpInstance>;
+
+export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
+
+/** Where nodes of one instance ignore each other's adverts, or track different checks. */
+function disagreements(
+  instance: FailoverInstance,
+  configurations: readonly NodeConfiguration[],
+): (Diagnostic | undefined)[] {
+  return [
+    names(instance),
+    versions(instance),
+    authentication(instance, configurations),
+    ...tracking(instance),
+    idlePreemption(instance),
+  ];
+}
+
+/** Where a line of the instance is; its first one if there is none. */
+export function placeOf({ configured }: Member, line?: BoundDirective): Span {
+  return (line ?? configured.directive).directive.span;
+}
+
+export function nodesOf(members: readonly Member[], between = ', '): string {
+  return members.map(({ node }) => node).join(between);
+}
+
+/** The first member's line as the place, or its instance where it has no such line; a note for each of the others. */
+export function inTurn(
+  members: readonly Member[],
+  describe: (member: Member) => string,
+  line: (instance: VrrpInstance) => BoundDirective | undefined,
+): Pick<Diagnostic, 'at' | 'notes'> {
+  const [first, ...notes] = members.map((member) => ({
+    text: describe(member),
+    at: placeOf(member, line(member.configured)),
+  }));
+  return { ...(first && { at: first.at }), notes };
+}
+
+function names({ name, members }: FailoverInstance): Diagnostic | undefined {
+  const other = members.find(({ configured }) => configured.name !== name);
+  const first = members.find(({ configured }) => configured.name === name);
+  if (!other || !first) return undefined;
+  return report(clusterFindings.namesDiffer, {
+    summary: `${name} of ${first.node} is called ${other.configured.name} on ${other.node}`,
+    detail: `Keepalived does not compare the names: it is one instance anyway. Pacemaker's group is called ${name}.`,
+    at: argumentSpan(first.configured.directive),
+    notes: [
+      { text: `${other.node}: ${other.configured.name}`, at: argumentSpan(other.configured.directive) },
+    ],
+    help: 'if they are two instances, give them different addresses and identifiers',
+  });
+}
+
+/** Measured with 2.2.7: `wrong version. Received 3 and expect 2`, and both hold the addresses. */
+function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
+  if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
+  return report(clusterFindings.versionsDiffer, {
+    summary: `${name} has VRRP version 2 on one node and 3 on another`,
+    detail: 'Each drops the other’s adverts: both become master.',
+    after: onOneNode,
+    ...inTurn(
+      members,
+      ({ node, configured }) => `${node}: version ${configured.version.value}`,
+      ({ version }) => version.from,
+    ),
+    help: 'use one version on all nodes',
+  });
+}
+
+/** The effective authentication: both words are needed, and neither version 3 nor strict mode has any. Eight bytes are used. */
+function authenticationOf(member: Member, configurations: readonly NodeConfiguration[]) {
+  const { node, configured } = member;
+  const blocks = childrenNamed(configured.directive, 'authentication');
+  const last = (keyword: string) => blocks.flatMap((block) => childrenNamed(block, keyword)).at(-1);
+  const [type, pass] = [last('auth_type'), last('auth_pass')];
+  const kind = type ? argumentOf(type) : '';
+  const at = placeOf(member, pass ?? blocks[0]);
+  const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
+  if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
+  const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
+  const bytes = new TextEncoder().encode(passwords?.get(placeKey(argumentSpan(pass))) ?? '').slice(0, 8);
+  return { node, type: kind, password: bytes.join(' '), at };
+}
+
+/** Measured with 2.2.7: `received a 1 auth, expecting 0!` and `received an invalid passwd!`, and both hold the addresses. */
+function authentication(
+  { name, members }: FailoverInstance,
+  configurations: readonly NodeConfiguration[],
+): Diagnostic | undefined {
+  const [first, ...others] = members.map((member) => authenticationOf(member, configurations));
+  const other = others.find(({ type, password }) => type !== first?.type || password !== first.password);
+  if (!first || !other) return undefined;
+  const sameType = first.type === other.type;
+  return report(clusterFindings.authenticationDiffers, {
+    summary: sameType
+      ? `${name} has another password on ${other.node} than on ${first.node}`
+      : `${name} has auth_type ${first.type} on ${first.node} and ${other.type} on ${other.node}`,
+    detail: `Each drops the adverts of the other: both become master.${sameType ? ' Only the first eight bytes of a password are compared.' : ''}`,
+    after: onOneNode,
+    at: first.at,
+    notes: [
+      { text: `${other.node}: ${sameType ? 'another password' : `auth_type ${other.type}`}`, at: other.at },
+    ],
+    help: 'use the same authentication on all nodes, or none',
+  });
+}
+
+/** A check that one node tracks must be tracked on the others, or they keep the addresses while their service is down. */
+function tracking({ name, members }: FailoverInstance): Diagnostic[] {
+  const scripts = new Set(
+    members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
+  );
+  return [...scripts].flatMap((script) => {
+    const entryOf = ({ configured }: Member) =>
+      configured.trackScripts.find((trackScript) => trackScript.name === script);
+    const [tracking, without] = [members.filter(entryOf), members.filter((member) => !entryOf(member))];
+    const entry = tracking[0] && entryOf(tracking[0]);
+    if (without.length === 0 || !entry) return [];
+    return report(clusterFindings.trackedOnSomeNodes, {
+      summary: `${name} tracks ${script} on ${nodesOf(tracking)} only`,
+      detail: `On ${nodesOf(without)} the addresses can stay or arrive whatever the result of the check is.`,
+      at: entry.from.directive.span,
+      notes: without.map((member) => ({ text: `${member.node} does not track it`, at: placeOf(member) })),
+      help: 'track it on all nodes, unless they are meant to differ',
+    });
+  });
+}
+
+/** Without weights the nodes of the lowest priority never preempt, so that nopreempt makes no difference there. */
+function idlePreemption({ name, members }: FailoverInstance): Diagnostic | undefined {
+  if (members.some(hasWeight)) return undefined;
+  const [highest, ...others] = [...members].sort(
+    (a, b) => b.configured.priority.value - a.configured.priority.value,
+  );
+  const lowest = others.at(-1)?.configured.priority.value ?? Number.POSITIVE_INFINITY;
+  const able = members.filter(({ configured }) => configured.priority.value > lowest);
+  if (!highest || able.length === 0) return undefined;
+  const holds = ({ configured }: Member) => !configured.preempts.value;
+  const isLacking = able.every(holds);
+  if (!isLacking && able.some(holds)) return undefined;
+  // One that state MASTER clears is written, and makes no difference either.
+  const isIdle = (member: Member) =>
+    isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : holds(member);
+  const idle = members.filter((member) => !able.includes(member) && isIdle(member));
+  const [first] = idle;
+  if (!first) return undefined;
+  const nodes = nodesOf(idle);
+  if (isLacking)
+    return report(clusterFindings.nopreemptNotOnLowerNode, {
+      summary: `nopreempt of ${name} is missing on ${nodes}`,
+      detail: `It makes no difference as long as no other node has a lower priority than ${first.node}.`,
+      at: placeOf(highest, highest.configured.preempts.from),
+      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: placeOf(member) })),
+      help: `write nopreempt on ${nodes} too, so that a change of the priorities does not change this`,
+    });
+  const line = first.configured.preempts.from;
+  return (
+    line &&
+    report(clusterFindings.nopreemptOnLowerNode, {
+      summary: `nopreempt of ${name} is only on ${nodes}, which has the lower priority`,
+      detail: `It only prevents a node from taking the addresses from one with a lower priority: ${highest.node} still takes them back when it returns. The translation does the same.`,
+      at: line.directive.span,
+      notes: [
+        {
+          text: `${highest.node} has the higher priority`,
+          at: placeOf(highest, highest.configured.priority.from),
+        },
+      ],
+      help: `if ${highest.node} must not take them back, write nopreempt there, with state BACKUP`,
+    })
+  );
+}
+
+/** Whether something that the instance tracks may change its priority. */
+function hasWeight({ configured }: Member): boolean {
+  const { trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds } = configured;
+  const entries = [trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds].flat();
+  return entries.some(({ weight }) => weight !== 0);
+}
+
+/** Whether each node has a file of its own, as far as names and texts tell. */
+export function checkWhoseFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+  return [swapped(configurations), ...copies(configurations).map(sameFile)].flat();
+}
+
+/** A node with the configuration of another one, which is the wrong file for one of them. */
+interface Copy {
+  readonly of: NodeConfiguration;
+  readonly copy: NodeConfiguration;
+}
+
+/** Nodes that were given the configuration of another one. */
+export function copiedNodes(configurations: readonly NodeConfiguration[]): ReadonlySet<string> {
+  return new Set(copies(configurations).map(({ copy }) => copy.node));
+}
+
+/** What is said of such a node against the others only follows from its file. */
+export function withoutCopies(cluster: FailoverCluster): Pick<FailoverCluster, 'configurations' | 'groups'> {
+  const left = copiedNodes(cluster.configurations);
+  if (left.size === 0) return cluster;
+  const isOwn = ({ node }: { readonly node: string }) => !left.has(node);
+  const groups = cluster.groups.map((group) => ({
+    ...group,
+    instances: group.instances.map((instance) => ({ ...instance, members: instance.members.filter(isOwn) })),
+  }));
+  return { configurations: cluster.configurations.filter(isOwn), groups };
+}
+
+/** Two files may be equal where no node is preferred, but not with an address that only one node has. */
+function copies(configurations: readonly NodeConfiguration[]): Copy[] {
+  return configurations.flatMap((copy, index) => {
+    const of = configurations
+      .slice(0, index)
+      .find((other) => (other.file === copy.file || hasOwnAddress(copy)) && isSameText(other, copy));
+    return of ? { of, copy } : [];
+  });
+}
+
+function hasOwnAddress({ instances }: NodeConfiguration): boolean {
+  return instances.some(({ sourceAddress }) => sourceAddress.value);
+}
+
+/** The same lines of one file may differ in what @ conditions leave of them. */
+function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
+  const priorities = ({ instances }: NodeConfiguration) =>
+    instances.map(({ priority }) => priority.value).join();
+  if (one.instances.length === 0 || priorities(one) !== priorities(other)) return false;
+  const [lines, others] = [one, other].map(({ directives }) => [...walkBound(directives)]);
+  return (
+    lines?.length === others?.length &&
+    lines?.every(({ path, directive }, index) => {
+      const same = others?.[index];
+      return path === same?.path && directive.text === same.directive.text;
+    }) === true
+  );
+}
+
+function sameFile({ of, copy }: Copy): Diagnostic {
+  const nodes = `${of.node} and ${copy.node}`;
+  const sending = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
+  const today = sending
+    ? ` If they really have this file: ${sending.sourceAddress.value?.text} is the source of their adverts. ${effectOfSharedSource(sending, copy.release)}`
+    : '';
+  return report(clusterFindings.sameFile, {
+    summary:
+      of.file === copy.file
+        ? `${nodes} have the same file: ${copy.file}`
+        : `${of.file} and ${copy.file} do not differ, not even in the address of the node`,
+    detail: `No node is preferred then, and Pacemaker chooses the first one itself.${today}`,
+    help: `give the file of each node: ${of.node}=FILE ${copy.node}=FILE`,
+  });
+}
+
+/** Nodes whose files tell the names of other nodes: by the names of the files, or by router_id. */
+function swapped(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
+  const byFile = contradictions(
+    configurations,
+    ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
+  );
+  const byRouterId = contradictions(configurations, ({ directives }) => {
+    const line = routerIdOf(directives);
+    return line && argumentOf(line);
+  });
+  const [found] = [byFile, byRouterId].filter((all) => all.length > 0);
+  if (!found) return [];
+  const notes = byRouterId.flatMap(({ configuration, told }): Note | [] => {
+    const at = routerIdOf(configuration.directives)?.directive.span;
+    return at ? { text: `router_id ${told}, in the file of ${configuration.node}`, at } : [];
+  });
+  const pairs = found.map(({ configuration: { node, file }, told }) =>
+    found === byFile ? `${file} is given for ${node}` : `the file of ${node} has router_id ${told}`,
+  );
+  return report(clusterFindings.swappedFiles, {
+    summary: pairs.join(', and '),
+    detail:
+      'If the files are swapped, another node than before is preferred, and each has the checks of the other.',
+    notes,
+    help: `give each node its own file${found === byFile ? '' : ', or correct router_id'}`,
+  });
+}
+
+function routerIdOf(directives: NodeConfiguration['directives']) {
+  const blocks = childrenNamed({ children: directives }, 'global_defs');
+  return blocks.flatMap((block) => childrenNamed(block, 'router_id')).at(-1);
+}
+
+/** Copies of one text all tell the same name, which proves nothing. */
+function contradictions(
+  configurations: readonly NodeConfiguration[],
+  nameIn: (configuration: NodeConfiguration) => string | undefined,
+) {
+  const all = configurations.map((configuration) => {
+    const name = nameIn(configuration);
+    const meant = configurations.filter(({ node }) => name !== undefined && isSameHost(node, name));
+    return { configuration, told: meant.length === 1 ? meant[0]?.node : undefined };
+  });
+  return all.filter(
+    ({ configuration, told }) =>
+      told !== undefined &&
+      told !== configuration.node &&
+      all.every((other) => other.configuration === configuration || other.told !== told),
+  );
+}
+
+/** `LB1` and `lb1.example.org` are lb1. */
+function isSameHost(one: string, other: string): boolean {
+  const [first, second] = [one.toLowerCase(), other.toLowerCase()];
+  return first === second || first.startsWith(`${second}.`) || second.startsWith(`${first}.`);
+}
 
 /** Where the nodes' configurations of one instance do not fit together. */
 export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {

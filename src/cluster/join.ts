@@ -1,10 +1,10 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { neverTracked } from '../keepalived/mistakes/untracked.ts';
+import { neverTracked } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import { checkAcrossNodes } from './across-nodes.ts';
+import { checkAcrossNodes, checkWhoseFiles } from './across-nodes.ts';
 import { clusterNodes } from './cluster-nodes.ts';
 import type {
   FailoverAddress,
@@ -15,7 +15,6 @@ import type {
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { checkAdverts } from './unicast-peers.ts';
-import { checkWhoseFiles } from './whose-file.ts';
 
 /** Joins the nodes' configurations into failover groups, and says where the nodes disagree. */
 export function join(

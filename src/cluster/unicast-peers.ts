@@ -2,12 +2,10 @@ import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
-import { otherPeers } from './cluster-nodes.ts';
-import { inTurn, type Member, nodesOf, onOneNode, placeOf } from './disagreements.ts';
+import { inTurn, type Member, nodesOf, onOneNode, placeOf, withoutCopies } from './across-nodes.ts';
+import { otherPeers, wrongSource, wrongSources } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverInstance } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { wrongSource, wrongSources } from './source-addresses.ts';
-import { withoutCopies } from './whose-file.ts';
 
 /** Whether the adverts of each node can leave it, and reach all others. */
 export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {

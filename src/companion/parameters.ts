@@ -1,8 +1,18 @@
-import type { Span } from '../../grammar/source/span.ts';
-import { byKind, entries, mapping, optional } from './collection-shapes.ts';
+import type { Span } from '../../grammar/source/diagnostic.ts';
 import { companionFindings } from './findings.ts';
-import { anyText, parameterName, path, text } from './scalar-shapes.ts';
-import { made, named, type Shape } from './shape.ts';
+import {
+  anyText,
+  byKind,
+  entries,
+  made,
+  mapping,
+  named,
+  optional,
+  parameterName,
+  path,
+  type Shape,
+  text,
+} from './shape.ts';
 
 export interface Parameter {
   readonly name: string;

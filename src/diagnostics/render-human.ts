@@ -1,12 +1,170 @@
-import type { Diagnostic, Severity } from '../../grammar/source/diagnostic.ts';
+import type { Diagnostic, Severity, Span } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import type { Span } from '../../grammar/source/span.ts';
-import { visibleLine, visibleText } from '../shell/visible-text.ts';
+import { visibleLine, visibleText } from '../shell/quote-text.ts';
 import type { ShownSource } from '../translation.ts';
-import { codeFrame } from './code-frame.ts';
-import { type Colours, noColours } from './colours.ts';
-import { countSeverities } from './render-json.ts';
-import { oncePerMistake } from './same-mistake.ts';
+import { countSeverities } from './render-for-programs.ts';
+
+/** Ranges of code points that take two columns in a terminal: East Asian Wide and Fullwidth, and the emoji blocks. */
+const wide: readonly (readonly [number, number])[] = [
+  [0x1100, 0x115f],
+  [0x231a, 0x231b],
+  [0x23e9, 0x23ec],
+  [0x2e80, 0x303e],
+  [0x3041, 0x4dbf],
+  [0x4e00, 0xa4cf],
+  [0xa960, 0xa97f],
+  [0xac00, 0xd7a3],
+  [0xf900, 0xfaff],
+  [0xfe30, 0xfe6f],
+  [0xff00, 0xff60],
+  [0xffe0, 0xffe6],
+  [0x16fe0, 0x18aff],
+  [0x1b000, 0x1b2ff],
+  [0x1f300, 0x1f64f],
+  [0x1f680, 0x1f6ff],
+  [0x1f900, 0x1f9ff],
+  [0x1fa70, 0x1faff],
+  [0x20000, 0x3fffd],
+];
+
+/** The columns that `text` takes in a terminal with a fixed-width font. Combining marks take none. */
+export function displayWidth(text: string): number {
+  return [...text].reduce((columns, character) => columns + characterWidth(character), 0);
+}
+
+function characterWidth(character: string): number {
+  const code = character.codePointAt(0) ?? 0;
+  if (code < 0x300) return 1;
+  if (/^[\p{Mn}\p{Me}]$/u.test(character)) return 0;
+  return wide.some(([first, last]) => code >= first && code <= last) ? 2 : 1;
+}
+
+/** Tabs are shown as spaces up to the next tab stop, so that the underline is below the word. */
+const tabStop = 4;
+/** Columns of source text that a frame shows at most; a longer line is cut around the place. */
+const frameColumns = 100;
+/** Lines above the place: enough to see its block. */
+const linesAbove = 2;
+
+interface FrameLine {
+  /** The number; nothing for the line with the underline. The caller sets the width of the column. */
+  readonly gutter: string;
+  readonly text: string;
+}
+
+/**
+ * The lines of a source around a place, and the underline below the place itself.
+ * Empty when the source has no such line.
+ */
+export function codeFrame(lines: readonly string[], at: Span, context = linesAbove): readonly FrameLine[] {
+  const target = lines[at.line - 1];
+  if (target === undefined) return [];
+  const frame: FrameLine[] = [];
+  for (let line = Math.max(1, at.line - context); line < at.line; line++) {
+    const text = cutAfter(draw(lines[line - 1] ?? ''), frameColumns);
+    if (text.trim() !== '' || frame.length > 0) frame.push({ gutter: `${line}`, text });
+  }
+  const lastColumn = at.endLine > at.line ? target.length + 1 : Math.max(at.endColumn, endOfWord(target, at));
+  const [text, underline] = markedLine(target, at.column, lastColumn);
+  return [...frame, { gutter: `${at.line}`, text }, { gutter: '', text: underline }];
+}
+
+/** A place without a length means the word that starts there: a plan contains only the start of a directive. */
+function endOfWord(line: string, { column, endColumn }: Span): number {
+  if (endColumn > column) return 0;
+  return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
+}
+
+/** One source line as a terminal shows it: tabs as spaces, hidden characters escaped. */
+function draw(line: string): string {
+  let drawn = '';
+  let columns = 0;
+  for (const character of line.replace(/\r$/, '')) {
+    const shown = character === '\t' ? ' '.repeat(tabStop - (columns % tabStop)) : visibleLine(character);
+    drawn += shown;
+    columns += displayWidth(shown);
+  }
+  return drawn;
+}
+
+function markedLine(line: string, column: number, endColumn: number): [text: string, underline: string] {
+  const before = draw(line.slice(0, column - 1));
+  const whole = draw(line);
+  const start = displayWidth(before);
+  const end = Math.max(displayWidth(draw(line.slice(0, Math.max(column, endColumn - 1)))), start + 1);
+  // The place remains visible with a third of the line before it; omitted text is marked.
+  const skip = end <= frameColumns ? 0 : Math.max(0, start - Math.floor(frameColumns / 3));
+  const text = (skip > 0 ? '…' : '') + cutAfter(cutBefore(whole, skip), frameColumns);
+  const shift = skip > 0 ? 1 - skip : 0;
+  const length = Math.max(1, Math.min(end - start, frameColumns - (start - skip)));
+  return [text, ' '.repeat(start + shift) + '~'.repeat(length)];
+}
+
+function cutBefore(text: string, columns: number): string {
+  let passed = 0;
+  let offset = 0;
+  for (const character of text) {
+    if (passed >= columns) break;
+    passed += characterWidth(character);
+    offset += character.length;
+  }
+  return ' '.repeat(Math.max(0, passed - columns)) + text.slice(offset);
+}
+
+function cutAfter(text: string, columns: number): string {
+  let shown = 0;
+  let offset = 0;
+  for (const character of text) {
+    shown += characterWidth(character);
+    if (shown > columns) return `${text.slice(0, offset)}…`;
+    offset += character.length;
+  }
+  return text;
+}
+
+/** Adds colours for a terminal, or returns the text unchanged. */
+export interface Colours {
+  severity(severity: Severity, text: string): string;
+  bold(text: string): string;
+  faint(text: string): string;
+  added(text: string): string;
+  removed(text: string): string;
+  changed(text: string): string;
+}
+
+const severityCode: Record<Severity, string> = { error: '1;31', warning: '1;33', note: '1;36' };
+
+const paintedBy = (paint: (text: string, code: string) => string): Colours => ({
+  severity: (severity, text) => paint(text, severityCode[severity]),
+  bold: (text) => paint(text, '1'),
+  faint: (text) => paint(text, '34'),
+  added: (text) => paint(text, '32'),
+  removed: (text) => paint(text, '31'),
+  changed: (text) => paint(text, '33'),
+});
+
+export const noColours = paintedBy((text) => text);
+export const terminalColours = paintedBy((text, code) => `\x1b[${code}m${text}\x1b[0m`);
+
+const mostPlaces = 10;
+
+/** For people: what is said in the same words of several places is one message, with a list of the others. */
+function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  return [...groupedBy(diagnostics, wordsOf).values()].map(([first, ...others]) => {
+    if (others.length === 0) return first;
+    const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
+    const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
+    return { ...first, notes: [{ text: `the same in ${places.slice(0, mostPlaces).join(', ')}${more}` }] };
+  });
+}
+
+/** Each error has to be corrected: they stay as they are. */
+function wordsOf(diagnostic: Diagnostic): unknown {
+  const { at, severity, suggestion, notes, ...words } = diagnostic;
+  return severity === 'error' || !at || notes.length > 0
+    ? diagnostic
+    : JSON.stringify([words, suggestion?.text]);
+}
 
 export interface HumanOptions {
   /** The texts that frames are cut from. */

@@ -1,8 +1,6 @@
 import type { Plan } from '../plan/plan.ts';
 import { addressChanges } from './address-changes.ts';
-import { changedCommands } from './changed-commands.ts';
-import { comparePlans } from './compare-plans.ts';
-import { type ComparedArtefact, diffArtefacts } from './diff-artefacts.ts';
+import { type ComparedArtefact, changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
 import type { Comparison } from './render.ts';
 import { lossesOf, summaryOf } from './summary.ts';
 

@@ -1,8 +1,7 @@
-import { type Colours, noColours } from '../diagnostics/colours.ts';
+import { type Colours, noColours } from '../diagnostics/render-human.ts';
 import { literal } from '../emit/render.ts';
-import { visibleJson, visibleText } from '../shell/visible-text.ts';
-import type { PlanChange } from './compare-plans.ts';
-import type { ArtefactDiff } from './diff-artefacts.ts';
+import { visibleJson, visibleText } from '../shell/quote-text.ts';
+import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
 
 /** The result of a comparison, in the order in which it is read. */
 export interface Comparison {

@@ -1,11 +1,11 @@
 import { contentsOf } from '../plan/contents.ts';
-import { linkTimers } from '../plan/link-timers.ts';
+import { linkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive } from '../plan/plan.ts';
+import { ruleInWords, scoreOption } from './cib.ts';
 import { whyLine } from './command-words.ts';
 import { corosyncLinks } from './commands.ts';
-import { ruleInWords, scoreOption } from './rule-condition.ts';
+import { quoteForAnsible } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
-import { quoteForAnsible } from './yaml-text.ts';
 
 const how = [
   'Variables for the role ha_cluster of linux-system-roles (fedora.linux_system_roles.ha_cluster). It knows RHEL 8.3 and newer with its relatives, Fedora and SLES, not Debian or Ubuntu. The role replaces the whole configuration of the cluster, starts it, and with it the addresses: to run it while Keepalived still holds them, add the property maintenance-mode with the value true.',

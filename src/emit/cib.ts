@@ -1,11 +1,72 @@
-import { contentsOf } from '../plan/contents.ts';
+import { ableToMigrate, contentsOf } from '../plan/contents.ts';
 import type { Alert, AttributeRule, Constraint, Operation, Origin, Plan, Primitive } from '../plan/plan.ts';
-import { visibleLine } from '../shell/visible-text.ts';
-import { allOperations } from './advertised-operations.ts';
+import { visibleLine } from '../shell/quote-text.ts';
 import { whyLine } from './command-words.ts';
-import { comparisonsOf, scoreOption } from './rule-condition.ts';
+import { commentXml, quoteXml } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
-import { commentXml, quoteXml } from './xml-text.ts';
+
+/** The score of a location constraint, as every form of the configuration calls it: its own, or the value of an attribute. */
+export function scoreOption(constraint: Constraint): Readonly<Record<string, string>> {
+  if (constraint.kind === 'score-attribute') return { 'score-attribute': constraint.attribute };
+  return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
+}
+
+/** Alternatives, of which one is enough; one without a value only asks whether the attribute is there. */
+function comparisonsOf(
+  rule: AttributeRule,
+): { readonly attribute: string; readonly operation: string; readonly value?: string }[] {
+  if (rule.kind === 'unreported')
+    return rule.attributes.map((attribute) => ({ attribute, operation: 'not_defined' }));
+  const { attribute } = rule;
+  if (rule.kind === 'score-attribute') return [{ attribute, operation: 'defined' }];
+  return [{ attribute, operation: rule.operation, value: rule.value }];
+}
+
+/** When a rule holds, as words of pcs, without the node that it may be for. */
+export function ruleCondition(rule: AttributeRule): string[] {
+  const compared = comparisonsOf(rule);
+  const words = compared.flatMap(({ attribute, operation, value }) =>
+    value === undefined ? ['or', operation, attribute] : ['or', attribute, operation, value],
+  );
+  return rule.node !== undefined && compared.length > 1 ? ['(', ...words.slice(1), ')'] : words.slice(1);
+}
+
+/** The same in one line, with the node. */
+export function ruleInWords(rule: AttributeRule): string {
+  const there = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
+  return [...ruleCondition(rule), ...there].join(' ');
+}
+
+/**
+ * How long the agents advertise in their metadata that a start and a monitor may take, the same in resource-agents 4.7
+ * (Debian 11) to 4.16 (Debian 13); those of kp2pcm say 20 s. `pcs resource create` reads it on the node and adds each
+ * operation that the command does not name; where nobody reads it, a start would have Pacemaker's 20 s. The replay of the
+ * fixtures shows when a row is missing.
+ */
+const advertisedTimeouts: Readonly<Record<string, string>> = {
+  'ocf:heartbeat:IPaddr2': '20s',
+  'ocf:heartbeat:Route': '20s',
+  'ocf:heartbeat:ethmonitor': '60s',
+  'ocf:pacemaker:ping': '60s',
+};
+
+/** All operations of a primitive as the cluster will have them: the plan's, then what the agent advertises besides. */
+export function allOperations({ agent, operations }: Primitive): Operation[] {
+  const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
+  const advertised = timeout !== undefined && [
+    { name: 'monitor', options: { interval: '10s', timeout } },
+    { name: 'start', options: { interval: '0s', timeout } },
+    { name: 'stop', options: { interval: '0s', timeout: '20s' } },
+    ...(ableToMigrate.test(agent) ? ['migrate_to', 'migrate_from'] : []).map((name) => ({
+      name,
+      options: { interval: '0s', timeout: '20s' },
+    })),
+  ];
+  return [
+    ...operations.map(({ name, options }) => ({ name, options: { interval: '0s', ...options } })),
+    ...(advertised || []).filter(({ name }) => !operations.some((named) => named.name === name)),
+  ];
+}
 
 /** The oldest schema that Pacemaker 3 takes, and the newest that every Pacemaker 2 knows: newer ones upgrade it. */
 const schema = 'pacemaker-3.0';

@@ -1,6 +1,5 @@
 import type { CommandStep, Place, PlanNode } from '../plan/plan.ts';
-import { quoteText } from '../shell/quote-text.ts';
-import { visibleLine } from '../shell/visible-text.ts';
+import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import { placesInWords } from './report-fates.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { contentsOf } from '../plan/contents.ts';
-import { linkTimers } from '../plan/link-timers.ts';
+import { linkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
   type Constraint,
@@ -14,7 +14,7 @@ import {
   type Resource,
 } from '../plan/plan.ts';
 import type { PcsDialect } from '../translation.ts';
-import { nodeAttributesElement } from './cib.ts';
+import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
 import {
   argvOf,
   type CommandPart,
@@ -24,10 +24,38 @@ import {
   type ScriptCommand,
   steps,
 } from './command-words.ts';
-import { followingWords } from './following-words.ts';
-import { planIdOf } from './plan-id.ts';
-import { ruleCondition, scoreOption } from './rule-condition.ts';
-import { quoteXml } from './xml-text.ts';
+import { quoteXml } from './escaped-text.ts';
+import { followingWords } from './target-head.ts';
+
+/** What a rollback goes by: a priority, a comment or a timing more does not make the scripts strangers. */
+function planIdOf({ nodes, resources, instances, balancers }: PlanBody): string {
+  const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
+  return digest(
+    JSON.stringify([
+      nodes.map(({ name }) => name),
+      resources.map((resource) => [resource.id, kindOf(resource)]),
+      instances.map(({ group, addresses }) => [group, addresses]),
+      balancers,
+    ]),
+  );
+}
+
+/** Twelve hexadecimal digits that stand for a text. They tell one plan's scripts from another's, and protect nothing. */
+function digest(text: string): string {
+  // Two multiplicative hashes in one pass (FNV-1a and its twin with another prime): 64 bits, of which 48 are shown.
+  let first = 0x811c9dc5;
+  let second = 0x01000193;
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
+    first = Math.imul(first ^ code, 0x01000193);
+    second = Math.imul(second ^ code, 0x85ebca6b);
+  }
+  return (hexadecimal(first ^ (second >>> 15)) + hexadecimal(second ^ (first >>> 13))).slice(0, 12);
+}
+
+function hexadecimal(value: number): string {
+  return (value >>> 0).toString(16).padStart(8, '0');
+}
 
 /**
  * Lays out the plan's commands in a dialect of pcs, in the order in which they must run: what belongs to one group or one

@@ -1,13 +1,348 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { plainDiagnostic } from '../diagnostics/render-json.ts';
-import { virtualInterfacesOf } from '../keepalived/instances/virtual-interfaces.ts';
-import type { GlobalDefinitions, NodeConfiguration } from '../keepalived/node-configuration.ts';
-import type { BfdInstance } from '../keepalived/tracking/bfd-instance.ts';
-import { visibleJson } from '../shell/visible-text.ts';
-import { addressOf, instanceOf, syncGroupOf } from './config-instance.ts';
-import { routeOf, ruleOf } from './config-routing.ts';
-import { commandOf, shown, userOf } from './config-values.ts';
-import { virtualServerOf } from './config-virtual-servers.ts';
+import { plainDiagnostic } from '../diagnostics/render-for-programs.ts';
+import { type MadeInterface, macText, virtualInterfacesOf } from '../keepalived/instances/interfaces.ts';
+import type { Checker } from '../keepalived/lvs/checker.ts';
+import type { CheckDefaults, Forwarding, VirtualServerGroup } from '../keepalived/lvs/lvs-configuration.ts';
+import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
+import type {
+  GlobalDefinitions,
+  NodeConfiguration,
+  NotifyScript,
+  ScriptUser,
+  SyncGroup,
+  TrackLists,
+  VirtualAddress,
+  VrrpInstance,
+} from '../keepalived/node-configuration.ts';
+import type {
+  Encapsulation,
+  NumberRange,
+  Route,
+  RoutingRule,
+} from '../keepalived/routing/routing-configuration.ts';
+import type { BfdInstance } from '../keepalived/tracking/tracked-objects.ts';
+import { formatIpAddress, type IpAddress, type Network } from '../keepalived/words/ip-address.ts';
+import type { Setting } from '../keepalived/words/reading-log.ts';
+import { trackedByInstance } from '../mapping/tracking/tracking.ts';
+import { visibleJson } from '../shell/quote-text.ts';
+
+/** How a value stands in the document: null for none, an address in one form, all else as it is. */
+type Shown<T> = T extends undefined ? null : T extends IpAddress ? string : T;
+
+/** Some fields of a thing, in this order, as the document has them. */
+function shown<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
+  const entries = fields.map((field) => [field, shownValue(thing[field])]);
+  return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
+}
+
+/** The same for fields that are settings. */
+function settings<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
+  thing: T,
+  ...fields: readonly Field[]
+) {
+  const entries = fields.map((field) => [field, shownValue(thing[field].value)]);
+  return Object.fromEntries(entries) as { -readonly [F in Field]: Shown<T[F]['value']> };
+}
+
+function shownValue(value: unknown): unknown {
+  const isAddress = typeof value === 'object' && value !== null && 'family' in value && 'text' in value;
+  return isAddress ? addressText(value as IpAddress) : (value ?? null);
+}
+
+export function addressText(address: IpAddress | undefined): string | null {
+  return address ? formatIpAddress(address.family, address.value) : null;
+}
+
+/** ADDRESS/LENGTH, `0.0.0.0/0` and `::/0` for everything. */
+function networkText(network: Network | undefined): string | null {
+  if (!network) return null;
+  const { family, address, prefixLength } = network;
+  return `${formatIpAddress(family, address?.value ?? 0n)}/${prefixLength}`;
+}
+
+/** A command, and who runs it if the file says so. */
+function commandOf({ argv, user }: Pick<NotifyScript, 'argv' | 'user'>) {
+  return { argv, ...userOf(user) };
+}
+
+function userOf(user: ScriptUser | undefined) {
+  return { user: user?.user ?? null, group: user?.group ?? null };
+}
+
+function routeOf(route: Route) {
+  const { metrics, expiresSeconds } = route;
+  return {
+    ...shown(route, 'family', 'type', 'placement'),
+    destination: networkText(route.destination),
+    sourceSelector: networkText(route.sourceSelector),
+    ...shown(route, 'preferredSource', 'gateway', 'device', 'table', 'vrf'),
+    ...shown(route, 'tos', 'protocol', 'scope', 'metric', 'onLink'),
+    realms: route.realms ?? [],
+    expiresMs: expiresSeconds === undefined ? null : expiresSeconds * 1000,
+    ...shown(route, 'preference', 'ttlPropagate'),
+    metrics: {
+      ...shown(metrics, 'mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl'),
+      rttMs: metrics.rtt ?? null,
+      rttvarMs: metrics.rttvar ?? null,
+      rtoMinMs: metrics.rtoMin ?? null,
+      ...shown(metrics, 'hoplimit', 'window', 'initcwnd', 'initrwnd', 'quickack', 'fastopenNoCookie', 'ecn'),
+    },
+    encapsulation: encapsulationOf(route.encapsulation),
+    nexthops: route.nexthops.map((nexthop) => ({
+      ...shown(nexthop, 'gateway', 'device', 'weight', 'onLink'),
+      realms: nexthop.realms ?? [],
+      encapsulation: encapsulationOf(nexthop.encapsulation),
+    })),
+    ...shown(route, 'tracked', 'trackGroup'),
+  };
+}
+
+function encapsulationOf(encapsulation: Encapsulation | undefined) {
+  if (!encapsulation) return null;
+  const { type: kind } = encapsulation;
+  if (kind === 'mpls') return { kind, labels: encapsulation.labels };
+  if (kind === 'ila') return { kind, locator: encapsulation.locator ?? null };
+  return { kind, ...shown(encapsulation, 'id', 'destination', 'source', 'tos', 'ttl', 'flags') };
+}
+
+function ruleOf(rule: RoutingRule) {
+  const { action, fwmark } = rule;
+  return {
+    ...shown(rule, 'family', 'preference', 'inverted'),
+    source: networkText(rule.source),
+    destination: networkText(rule.destination),
+    ...shown(rule, 'tos'),
+    fwmark: fwmark?.value ?? null,
+    fwmarkMask: fwmark?.mask ?? null,
+    ...shown(rule, 'incomingInterface', 'outgoingInterface'),
+    userIds: rangeOf(rule.userIds),
+    ...shown(rule, 'transport'),
+    sourcePorts: rangeOf(rule.sourcePorts),
+    destinationPorts: rangeOf(rule.destinationPorts),
+    ...shown(rule, 'tunnelId'),
+    action: action.kind,
+    table: action.kind === 'table' ? action.table : null,
+    gotoPreference: action.kind === 'goto' ? action.preference : null,
+    realms: rule.realms ?? [],
+    ...shown(rule, 'suppressPrefixLength', 'suppressGroup', 'protocol', 'tracked', 'trackGroup'),
+  };
+}
+
+function rangeOf(range: NumberRange | undefined) {
+  return range ? { first: range.low, last: range.high } : null;
+}
+
+/** A virtual server as Keepalived uses it, inheritance done. */
+export function virtualServerOf(server: VirtualServer) {
+  const { service, quorumUp, quorumDown, sorryServer } = server;
+  return {
+    // What clients address: an address with its port, a firewall mark, or a group of these.
+    address: service.kind === 'address' ? addressText(service.address) : null,
+    port: service.kind === 'address' ? service.port : null,
+    fwmark: service.kind === 'fwmark' ? service.mark : null,
+    group: service.kind === 'group' ? groupOf(service.group) : null,
+    ...shown(server, 'families', 'protocol', 'scheduler', 'schedulerFlags', 'onePacket'),
+    ...forwardingOf(server.forwarding),
+    persistenceTimeoutMs: server.persistenceTimeoutS * 1000,
+    ...shown(server, 'persistenceGranularity', 'persistenceEngine'),
+    checkDefaults: checkDefaultsOf(server),
+    ...shown(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
+    quorumUp: quorumUp ? commandOf(quorumUp) : null,
+    quorumDown: quorumDown ? commandOf(quorumDown) : null,
+    ...shown(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    sorryServer: sorryServer
+      ? {
+          ...shown(sorryServer, 'address', 'port'),
+          ...forwardingOf(sorryServer.forwarding),
+          ...shown(sorryServer, 'inhibitOnFailure'),
+        }
+      : null,
+    realServers: server.realServers.map(realServerOf),
+  };
+}
+
+function groupOf({ name, ranges, marks }: VirtualServerGroup) {
+  return {
+    name,
+    addresses: ranges.map((range) => shown(range, 'first', 'last', 'port')),
+    fwmarks: marks.map((mark) => ({ fwmark: mark.mark, ...shown(mark, 'family') })),
+  };
+}
+
+function forwardingOf(forwarding: Forwarding | undefined) {
+  const { method = null, tunnel } = forwarding ?? {};
+  return { method, tunnel: method === 'TUN' && tunnel ? tunnel : null };
+}
+
+function checkDefaultsOf(server: CheckDefaults) {
+  return shown(server, 'delayLoopMs', 'connectTimeoutMs', 'retry', 'delayBeforeRetryMs', 'warmupMs', 'alpha');
+}
+
+function realServerOf(server: VirtualServer['realServers'][number]) {
+  const { notifyUp, notifyDown } = server;
+  return {
+    ...shown(server, 'address', 'port', 'weight'),
+    ...forwardingOf(server.forwarding),
+    ...shown(server, 'upperThreshold', 'lowerThreshold', 'inhibitOnFailure'),
+    notifyUp: notifyUp ? commandOf(notifyUp) : null,
+    notifyDown: notifyDown ? commandOf(notifyDown) : null,
+    ...shown(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    checkDefaults: checkDefaultsOf(server),
+    checkers: server.checkers.map(checkerOf),
+  };
+}
+
+/**
+ * A checker: what all have, and the fields of its kind. All are literals: TypeScript then lets a reader ask for a field
+ * before it knows the kind.
+ */
+function checkerOf(checker: Checker) {
+  switch (checker.kind) {
+    case 'TCP_CHECK':
+    case 'PING_CHECK':
+      return { ...connecting(checker) };
+    case 'UDP_CHECK': {
+      const { reply } = checker;
+      const pattern = reply ? shown(reply, 'pattern', 'minLength', 'maxLength') : null;
+      return { ...connecting(checker), ...shown(checker, 'payload'), reply: pattern };
+    }
+    case 'HTTP_GET':
+    case 'SSL_GET': {
+      const settings = shown(checker, 'httpProtocol', 'virtualHost', 'enableSni', 'fastRecovery');
+      return { ...connecting(checker), ...settings, urls: checker.urls.map(urlOf) };
+    }
+    case 'SMTP_CHECK':
+      return { ...connecting(checker), ...shown(checker, 'heloName') };
+    case 'DNS_CHECK':
+      return { ...connecting(checker), ...shown(checker, 'recordType', 'name') };
+    case 'MISC_CHECK': {
+      const { argv, user, group } = commandOf(checker);
+      const settings = { argv, ...shown(checker, 'timeoutMs', 'dynamic'), user, group };
+      return { ...shown(checker, 'kind', 'alpha'), repetition: repetitionOf(checker), ...settings };
+    }
+    case 'FILE_CHECK':
+      return { ...shown(checker, 'kind', 'alpha', 'trackFile', 'weight', 'reverse') };
+    case 'BFD_CHECK':
+      return { ...shown(checker, 'kind', 'alpha', 'bfdInstance') };
+  }
+}
+
+type Connecting = Extract<Checker, { readonly connection: object }>;
+
+function connecting<Kind extends Connecting['kind']>(checker: Connecting & { readonly kind: Kind }) {
+  const { connection: to } = checker;
+  return {
+    kind: checker.kind as Kind,
+    alpha: checker.alpha,
+    connection: {
+      ...shown(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
+      ...shown(to, 'connectTimeoutMs', 'firewallMark'),
+    },
+    repetition: repetitionOf(checker),
+  };
+}
+
+function repetitionOf(checker: Extract<Checker, { readonly retry: number }>) {
+  return shown(checker, 'delayLoopMs', 'warmupMs', 'retry', 'delayBeforeRetryMs', 'logAllFailures');
+}
+
+function urlOf(url: Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>['urls'][number]) {
+  const { regex } = url;
+  return {
+    ...shown(url, 'path', 'digest', 'statusCodes', 'virtualHost'),
+    regex: regex ? shown(regex, 'pattern', 'options', 'noMatch', 'minOffset', 'maxOffset') : null,
+  };
+}
+
+function instanceOf(
+  instance: VrrpInstance,
+  syncGroups: readonly SyncGroup[],
+  made: MadeInterface | undefined,
+) {
+  // The first group that names an instance has it.
+  const group = syncGroups.find(({ members }) => members.includes(instance.name));
+  const { virtualInterface, virtualRouterId, announcement } = instance;
+  const device = instance.interface.value ?? null;
+  const { seconds, all } = announcement.extraInterfaces.value;
+  return {
+    name: instance.name,
+    interface: device,
+    virtualInterface: virtualInterface
+      ? {
+          ...shown(virtualInterface, 'kind', 'name'),
+          device: made?.name ?? null,
+          mac: virtualInterface.mac ? macText(virtualInterface.mac, virtualRouterId.value) : null,
+          ...shown(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
+        }
+      : null,
+    ...settings(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
+    family: instance.family,
+    ...settings(instance, 'state', 'priority', 'advertIntervalMs', 'downTimerAdverts', 'strict'),
+    preempt: instance.preempts.value,
+    ...settings(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
+    ...settings(instance, 'sourceAddress', 'multicastGroup'),
+    unicastPeers: instance.unicastPeers.map(({ address }) => addressText(address)),
+    addresses: instance.addresses.map((held) => ({
+      ...addressOf(held, device),
+      ...shown(held, 'usesVmac', 'excluded'),
+    })),
+    virtualRoutes: instance.virtualRoutes.map(routeOf),
+    virtualRules: instance.virtualRules.map(ruleOf),
+    announcement: {
+      delayMs: announcement.delaySeconds.value * 1000,
+      repeat: announcement.repeat.value,
+      refreshMs: announcement.refreshSeconds.value * 1000,
+      refreshRepeat: announcement.refreshRepeat.value,
+      lowerPriorityDelayMs: announcement.lowerPriorityDelaySeconds.value * 1000,
+      lowerPriorityRepeat: announcement.lowerPriorityRepeat.value,
+      extraInterfacesMs: seconds * 1000,
+      extraInterfacesAll: all,
+    },
+    tracksOwnInterface: instance.tracksOwnInterface.value,
+    ...trackListsOf({ ...instance, ...trackedByInstance(instance, group) }),
+    syncGroup: group?.name ?? null,
+    notifyScripts: instance.notifyScripts.map(notifyScriptOf),
+    ...settings(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
+  };
+}
+
+function syncGroupOf(group: SyncGroup) {
+  return {
+    ...shown(group, 'name', 'members'),
+    ...settings(group, 'countsMemberWeights'),
+    ...trackListsOf(group),
+    notifyScripts: group.notifyScripts.map(notifyScriptOf),
+    ...settings(group, 'smtpAlert'),
+  };
+}
+
+/** What an address has wherever it stands. */
+function addressOf(held: VirtualAddress, defaultInterface: string | null) {
+  return {
+    ...shown(held, 'address', 'prefixLength'),
+    device: held.device ?? defaultInterface,
+    ...shown(held, 'label', 'broadcast'),
+    scope: held.scope ?? 'global',
+    ...shown(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
+    otherOptions: held.unusual,
+  };
+}
+
+function trackListsOf(lists: TrackLists) {
+  const entriesOf = (list: keyof TrackLists) =>
+    lists[list].map((entry) => shown(entry, 'name', 'weight', 'reverse'));
+  return {
+    trackScripts: entriesOf('trackScripts'),
+    trackInterfaces: entriesOf('trackInterfaces'),
+    trackFiles: entriesOf('trackFiles'),
+    trackProcesses: entriesOf('trackProcesses'),
+    trackBfds: entriesOf('trackBfds'),
+  };
+}
+
+function notifyScriptOf(script: NotifyScript) {
+  return { event: script.event, ...commandOf(script) };
+}
 
 /** The version of the JSON shape. Fields may be added under one number; a change of meaning takes the next. */
 export const configFormat = 'kp2pcm.config/1';
@@ -19,7 +354,7 @@ export interface ConfigDocument {
 }
 
 /** A node's configuration and what there was to say while it was read. */
-export interface DescribedNode {
+interface DescribedNode {
   readonly configuration: NodeConfiguration;
   readonly diagnostics: readonly Diagnostic[];
 }

@@ -1,12 +1,18 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { allOperations } from './advertised-operations.ts';
-import { alertXml, locationXml, onOneLine, primitiveElement } from './cib.ts';
+import {
+  alertXml,
+  allOperations,
+  locationXml,
+  onOneLine,
+  primitiveElement,
+  ruleInWords,
+  scoreOption,
+} from './cib.ts';
 import { whyLine } from './command-words.ts';
-import { ruleInWords, scoreOption } from './rule-condition.ts';
+import { quoteXmlWord, withoutHyphenPairs } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
-import { quoteXmlWord, withoutHyphenPairs } from './xml-text.ts';
 
 // Without two hyphens in a row: crmsh makes comments of XML of them.
 const how = [

@@ -5,20 +5,24 @@ import {
   isTrackKeyword,
   trackWeights,
 } from '../../grammar/directives/entries.ts';
-import { lookUp, type PlacedKeyword, placedKeywords, rootTable } from '../../grammar/directives/index.ts';
 import {
+  lookUp,
   missingWordInWords,
+  type PlacedKeyword,
+  placedKeywords,
   rangeInWords,
   releasesInWords,
   repeatInWords,
+  rootTable,
   shapeInWords,
+  suggestElsewhere,
+  suggestKeyword,
   tokenInWords,
-} from '../../grammar/directives/row-in-words.ts';
+} from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
-import { suggestElsewhere, suggestKeyword } from '../../grammar/directives/suggest.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { defaultFateOf, possibleFates } from '../mapping/default-fates.ts';
-import { wrapText } from './wrap-text.ts';
+import { wrapText } from './escaped-text.ts';
 
 const columns = 92;
 

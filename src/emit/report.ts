@@ -1,40 +1,162 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
+import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
+import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
 import { defaultClusterName } from '../mapping/cluster-settings/transport.ts';
-import { isRootsOwn } from '../mapping/notify/script-security.ts';
+import { checkerFilePath, checkerUnit } from '../mapping/lvs/checker-unit.ts';
+import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
+import { isRootsOwn } from '../mapping/needed-scripts.ts';
+import { followingServices } from '../mapping/services/settled-services.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
-import { visibleJson, visibleLine } from '../shell/visible-text.ts';
+import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
-import { isAgent } from './plan-page.ts';
+import { usualNode } from '../verify/placement-model.ts';
 import { renderTemplate } from './render.ts';
-import { reportBalancing } from './report-balancing.ts';
-import { reportBefore } from './report-before.ts';
-import { reportChecks } from './report-checks.ts';
-import { drawCluster, signsIn } from './report-drawing.ts';
 import {
+  commandsOn,
+  exampleCall,
   fatesInWords,
   filesInWords,
   groupFates,
   isMissingInclude,
+  isOfNotifyScript,
   manualFatesWithoutStep,
   reportApproximations,
+  reportChecks,
+  reportNotifyScripts,
+  reportUnstopped,
 } from './report-fates.ts';
 import {
   clusterShape,
+  drawCluster,
+  listOf,
   reportFailover,
   reportInstances,
   reportMoves,
   scoresInWords,
+  signsIn,
   silentAddresses,
 } from './report-instances.ts';
-import {
-  exampleCall,
-  isOfNotifyScript,
-  reportNotifyScripts,
-  reportUnstopped,
-} from './report-notify-scripts.ts';
 import { explainQuorum, minorityInWords } from './report-quorum.ts';
-import { reportServiceOffers } from './report-services.ts';
+import { isAgent, requiredBy } from './scripts.ts';
+
+/** The section of MIGRATION.md about IPVS. */
+function reportBalancing({ balancers = [], fates, instances }: Plan) {
+  const [first] = balancers;
+  if (!first) return null;
+  const nodes = balancers.map(({ node }) => node).join(', ');
+  return first.keeper === 'keepalived'
+    ? keptChecker(
+        nodes,
+        fates.some(({ path, fate }) => path === 'global_defs/lvs_flush' && fate !== 'ignored'),
+      )
+    : ldirectord(nodes, instances[0]?.group ?? 'GROUP');
+}
+
+const noPause =
+  'The cutover does not interrupt the services: the old Keepalived ends without removing them from the kernel, and the new checker continues with them.';
+const pause = `The cutover interrupts the services: with \`lvs_flush\`, the new checker removes them from the kernel when it starts and then adds them again; connections may break. To avoid this, delete that line from ${checkerFilePath} on each node between the steps \`prepare\` and \`cutover\`.`;
+
+function keptChecker(nodes: string, isFlushed: boolean) {
+  return {
+    head: `Keepalived continues checking and balancing on ${nodes}, without VRRP, as \`${checkerUnit}\` with ${checkerFilePath}. It always runs on all of these nodes, as before, so the services are ready on the node that gets the addresses.`,
+    points: [
+      `${isFlushed ? pause : noPause} The new checker detects failed servers with its first checks.`,
+      `After the migration, change virtual servers in ${checkerFilePath} on each node, then run \`systemctl reload ${checkerUnit}\`.`,
+      'If Keepalived stopped on the active node, the addresses moved to another node. If the checker stops now, the addresses stay, systemd restarts it after 5 seconds, and the kernel continues balancing with the last known servers.',
+      `\`${checkerUnit}\` does not use the options in /etc/default/keepalived or /etc/sysconfig/keepalived: add those it needs with \`systemctl edit\`. It reads the password for a client certificate from ${checkerSecretFile}.`,
+    ],
+  };
+}
+
+function ldirectord(nodes: string, group: string) {
+  return {
+    head: `ldirectord checks and balances on ${nodes} instead of Keepalived, as a Pacemaker clone with ${ldirectordFilePath}. It always runs on all of these nodes, so the services are ready on the node that gets the addresses.`,
+    points: [
+      'The cutover does not interrupt the services: Keepalived ends without removing them from the kernel, and ldirectord continues with them.',
+      'ldirectord detects a failure after checkinterval times failurecount (consecutive failures); Keepalived tried again after delay_before_retry.',
+      `An address stays where it is if ldirectord fails there. To run a group only where ldirectord runs: \`pcs constraint colocation add ${group} with ldirectord-clone\`.`,
+      'Each of these nodes needs the package ldirectord and the Perl modules for its checks: libwww-perl for pages, libnet-dns-perl for DNS, libmailtools-perl for mail.',
+    ],
+  };
+}
+
+const sourceWords = { file: 'file', environment: 'variable' } as const;
+
+/** What the nodes must have before the migration. */
+function reportBefore(plan: Plan) {
+  const { nodes, secrets } = plan;
+  return {
+    packages: packagesInWords(plan),
+    reach: reachInWords(nodes),
+    runsOn: nodeToRunOn(plan),
+    /** Where the secrets come from, each once; empty without secrets. */
+    secretSources: [...new Set(secrets.map(({ kind, source }) => `the ${sourceWords[kind]} ${source}`))].join(
+      ', ',
+    ),
+  };
+}
+
+/** Debian's names, and those that differ on RHEL and its relatives: what templates/scripts/needs.sh installs. */
+function packagesInWords(plan: Plan): string {
+  const needed = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
+  const further = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
+  const debian = [...['pacemaker', 'corosync', 'pcs', 'resource-agents'], ...further('debian_has')];
+  const others = further('fedora_has').filter((name) => !debian.includes(name));
+  const onRhel = others.length > 0 ? `; RHEL: ${others.join(', ')}` : '';
+  return `${debian.join(', ')} (Ubuntu 24.04: resource-agents-base and -extra${onRhel})`;
+}
+
+/** How Corosync reaches the nodes: by the addresses that are known, or by their names. */
+function reachInWords(nodes: Plan['nodes']): string {
+  const known = nodes.filter(({ addresses }) => addresses.length > 0);
+  const named = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
+  const own = known.map(({ name, addresses }) => `${addresses.join(' and ')} (${name})`);
+  return [
+    ...(own.length > 0 ? [`Corosync uses ${own.join(', ')}.`] : []),
+    ...(named.length > 0
+      ? [`Corosync uses the addresses that the nodes find for ${listOf(named)}, which may not be 127.0.1.1.`]
+      : []),
+    'kp2pcm.yaml can name others.',
+  ].join(' ');
+}
+
+/** The node with most of the addresses: what happens to them there needs no ssh. */
+function nodeToRunOn(plan: Plan): string {
+  const { nodes, instances } = plan;
+  const held = (name: string) =>
+    instances.reduce(
+      (sum, instance) => sum + (usualNode(plan, instance) === name ? instance.addresses.length : 0),
+      0,
+    );
+  const [first] = [...nodes].sort((one, other) => held(other.name) - held(one.name));
+  return first?.name ?? '';
+}
+
+/** Services that --manage-services would add to groups instead of notify scripts, with the id of the scripts' agent. */
+function reportServiceOffers(plan: Plan) {
+  const { primitives, notifiers } = contentsOf(plan);
+  const agents = new Map(primitives.map((primitive) => [primitive.id, primitive]));
+  const configured = plan.nodes.filter(({ file }) => file !== undefined);
+  const owners = notifiers.flatMap(({ group, clone }) => {
+    const agent = agents.get(clone);
+    return agent ? [{ group, nodes: configured.map(({ name }) => commandsOn(name, agent)) }] : [];
+  });
+  const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
+  // A check that stays may depend on the service: then the scripts stay too.
+  const offered = new Set(plan.offers?.map(({ check }) => agents.get(check)?.attributes['name']));
+  const waiting = plan.constraints.flatMap((rule) =>
+    rule.kind === 'rule' &&
+    rule.score === '-INFINITY' &&
+    /^track-(?:script|process)$/.test(rule.origin.rule) &&
+    !offered.has(rule.attribute)
+      ? rule.resource
+      : [],
+  );
+  return followingServices(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
+    first && !waiting.includes(group) ? [{ id: first.id, group, unit }] : [],
+  );
+}
 
 /** MIGRATION.md: what somebody signs before the scripts are run. */
 export function emitReport(plan: Plan): Artefact {

@@ -1,7 +1,38 @@
-import type { Plan } from '../plan/plan.ts';
-import { visibleLine } from '../shell/visible-text.ts';
-import { followingWords } from './following-words.ts';
-import { wrapText } from './wrap-text.ts';
+import type { Followed, Plan } from '../plan/plan.ts';
+import { visibleLine } from '../shell/quote-text.ts';
+import { wrapText } from './escaped-text.ts';
+
+/**
+ * What lets a group follow a resource, as words of pcs, which has a name for the role since 0.10.10. The addresses stay until the
+ * demotion is done: a standby has to receive all before it is promoted (pgsqlms refuses otherwise).
+ */
+export function followingWords({ id, group, resource }: Followed): string[][] {
+  return [
+    ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
+    [
+      'constraint',
+      'order',
+      'promote',
+      resource,
+      'then',
+      'start',
+      group,
+      'symmetrical=false',
+      `id=${id}-order`,
+    ],
+    [
+      'constraint',
+      'order',
+      'demote',
+      resource,
+      'then',
+      'stop',
+      group,
+      'symmetrical=false',
+      `id=${id}-order-back`,
+    ],
+  ];
+}
 
 const width = 100;
 

@@ -1,7 +1,6 @@
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { readAnnouncement } from './instances/announcement.ts';
-import { readScriptCall } from './tracking/script-string.ts';
-import { readUser, type ScriptUser } from './tracking/vrrp-script.ts';
+import { readScriptCall, readUser, type ScriptUser } from './tracking/vrrp-script.ts';
 import {
   argumentOf,
   argumentsOf,
@@ -16,8 +15,14 @@ import {
   parseBareAddress,
   parseIpAddress,
 } from './words/ip-address.ts';
-import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
-import { readBoolean, readLenientWhole, readSecondsMs } from './words/values.ts';
+import {
+  type Reading,
+  type ReadingLog,
+  readBoolean,
+  readLenientWhole,
+  readSecondsMs,
+  type Setting,
+} from './words/reading-log.ts';
 
 /** What global_defs says for VRRP. */
 export type GlobalDefinitions = ReturnType<typeof readGlobals>;

@@ -1,16 +1,15 @@
+import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import type { Span } from '../../grammar/source/span.ts';
 import type { GlobalDefinitions } from './global-settings.ts';
 import type { NotifyScript } from './instances/notify-scripts.ts';
 import type { SyncGroup } from './instances/sync-group.ts';
 import type { VirtualAddress } from './instances/virtual-address.ts';
 import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs.ts';
-import type { RealServer } from './lvs/servers-in-order.ts';
+import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
-import type { BfdInstance } from './tracking/bfd-instance.ts';
 import type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
-import type { TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
+import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
 import type { ScriptUser, VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
 

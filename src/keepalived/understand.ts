@@ -1,23 +1,21 @@
 import type { ConfigurationAst } from '../../grammar/ast/nodes.ts';
 import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
-import { fatalProblems } from './fatal-problems.ts';
+import { fatalProblems, parentProblem } from './fatal-problems.ts';
 import { readGlobals } from './global-settings.ts';
-import { copiedInterfaces } from './instances/copied-interfaces.ts';
-import { checkInterfaceSettings } from './instances/interface-settings.ts';
+import { checkInterfaceSettings, copiedInterfaces } from './instances/interfaces.ts';
 import { readSyncGroup, settleMembers, settleSyncGroups } from './instances/sync-group.ts';
 import { readVrrpInstance } from './instances/vrrp-instance.ts';
 import { readLvs } from './lvs/lvs.ts';
 import { mistakesIn } from './mistakes/index.ts';
-import { untrackedScripts } from './mistakes/untracked.ts';
+import { untrackedScripts } from './mistakes/scripts.ts';
 import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configuration.ts';
-import { parentProblem } from './parent-process.ts';
 import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
-import { Definitions } from './tracking/definitions.ts';
+import { Definitions } from './tracking/tracked-objects.ts';
 import { bind } from './words/bind.ts';
 import { type BoundDirective, walkBound } from './words/bound-directive.ts';
-import { withoutConsequences } from './words/consequences.ts';
+import { withoutConsequences } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
 import { wordsOfRelease } from './words/words-before-quotes.ts';
 

@@ -4,6 +4,9 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { defaultRelease } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { Companion } from '../companion/companion.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { hasCommandPassword } from '../keepalived/secrets.ts';
+import { walkBound } from '../keepalived/words/bound-directive.ts';
 import { distinctRuleIds, ElementIds } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
@@ -18,30 +21,55 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
-import { joinAddresses } from './addresses/address-list.ts';
-import { withMigration } from './addresses/migration.ts';
 import { type MovingGroup, nameGroups } from './addresses/moving-group.ts';
+import { joinAddresses, withMigration } from './addresses/virtual-address.ts';
 import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
-import { checkNodeAddresses } from './cluster-settings/node-addresses.ts';
-import { commandPasswords } from './command-passwords.ts';
-import { type Contribution, leftToDo, memberPlaces, spanOfPlace } from './contribution.ts';
+import { checkNodeAddresses } from './cluster-settings/transport.ts';
+import { agentFilesFor, type Contribution, leftToDo, memberPlaces, spanOfPlace } from './contribution.ts';
 import { withPlanNames } from './default-fates.ts';
-import { agentFilesFor } from './elements.ts';
 import { settleFates } from './fates.ts';
 import { pacemakerFindings } from './findings.ts';
 import { neededScripts } from './needed-scripts.ts';
-import { scoresOf } from './placement/scores.ts';
-import { stays } from './placement/taking-back.ts';
+import { scoresOf, stays } from './placement/scores.ts';
 import type { RuleContext } from './rule.ts';
 import { rules } from './rules.ts';
-import { checkLinks } from './services/companion-links.ts';
+import { checkLinks, checkServices } from './services/companion-checks.ts';
 import { checkNames } from './services/companion-names.ts';
-import { checkServices } from './services/companion-services.ts';
-import { withFollowing } from './services/followed-resource.ts';
+import { unitsWithoutProcess } from './services/placed-service.ts';
+import { withFollowing } from './services/service.ts';
 import { offersFor, settleServices } from './services/settled-services.ts';
-import { unitsWithoutProcess } from './services/unit-names.ts';
 import { nameChecks } from './tracking/check-kinds.ts';
+
+/** Lines that a message names; the others have the same remedy. */
+const shownLines = 10;
+
+/** One message for all commands with a password: they are in the plan as they are. */
+function commandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+  const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
+    [...walkBound(directives)].filter(
+      (line) =>
+        line.spec?.type === 'script' &&
+        !line.verdict &&
+        !ignored.has(line) &&
+        hasCommandPassword(line.directive.text),
+    ),
+  );
+  if (!first) return [];
+  const { words, span } = first.directive;
+  return [
+    report(pacemakerFindings.passwordInCommand, {
+      summary: `the command of ${words[0].value} has a password`,
+      detail:
+        'It is in the generated files, for everybody who can read their repository, and in the cluster’s configuration, for the group haclient.',
+      at: span,
+      notes: others
+        .slice(0, shownLines)
+        .map(({ directive }) => ({ text: 'so has this one', at: directive.span })),
+      help: 'put the command into a script that only its user can read (chmod 700), and write the path of that script here',
+    }),
+  ];
+}
 
 /**
  * Runs the rules over the joined cluster. The plan is absent when there is nothing for Pacemaker to run.

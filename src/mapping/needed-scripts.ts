@@ -1,11 +1,10 @@
 import type { NotifyScript } from '../keepalived/node-configuration.ts';
-import { serverScripts } from '../keepalived/tracking/acting-scripts.ts';
-import { scriptFileOf, startedFiles } from '../keepalived/tracking/started-files.ts';
+import { scriptFileOf, serverScripts, startedFiles } from '../keepalived/tracking/keepalived-calls.ts';
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
 import type { NeededScript } from '../plan/plan.ts';
-import { placeOfSpan } from './contribution.ts';
+import { fatesOf, globalLines, placeOfSpan } from './contribution.ts';
 import { fifosOf, ownersToTell } from './notify/notify-owners.ts';
-import type { RuleContext } from './rule.ts';
+import type { Rule, RuleContext } from './rule.ts';
 
 /** The files that checks, notify scripts and readers of FIFOs start on each node: the plan contains none of them. */
 export function neededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
@@ -41,4 +40,24 @@ export function neededScripts({ cluster, groups, checks, services }: RuleContext
         ),
       );
   return [...found.values()];
+}
+
+export const scriptSecurity: Rule = {
+  name: 'script-security',
+  sentence: 'enable_script_security is not needed where root runs nothing but programs of packages',
+  apply(context) {
+    if (neededScripts(context).some(isRootsOwn)) return {};
+    return {
+      fates: fatesOf(
+        context.cluster.configurations.flatMap((node) => globalLines(node, 'enable_script_security')),
+        'not-needed',
+        'Keepalived refused to run a script as root that other users can write: here root runs only programs of packages, or none.',
+      ),
+    };
+  },
+};
+
+/** Whether root runs a script that no package brings, so that somebody else may be able to write it. */
+export function isRootsOwn({ user = 'root', access, path }: NeededScript): boolean {
+  return user === 'root' && access !== 'look' && !/^\/(?:usr\/)?s?bin\//.test(path);
 }

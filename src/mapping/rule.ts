@@ -5,7 +5,7 @@ import type { TranslateOptions } from '../translation.ts';
 import type { MovingGroup } from './addresses/moving-group.ts';
 import type { Contribution } from './contribution.ts';
 import type { SettledServices } from './services/settled-services.ts';
-import type { Checks } from './tracking/checks.ts';
+import type { Checks } from './tracking/tracking.ts';
 
 /** What every rule may read. */
 export interface RuleContext {

@@ -1,14 +1,11 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { version } from '../index.ts';
-import { Changes } from './changes.tsx';
 import { ClusterView } from './cluster-view.tsx';
 import { Configurations } from './configurations.tsx';
 import { example } from './example.ts';
-import type { GivenPage } from './given.ts';
 import { MigrationView } from './migration-view.tsx';
-import { ResultView } from './result-view.tsx';
-import { translateFiles } from './translated.ts';
-import { useTranslation } from './use-translation.ts';
+import { Changes, ResultView } from './result-view.tsx';
+import { type GivenPage, translateFiles, useTranslation } from './translated.ts';
 
 export function App({ given }: { readonly given: GivenPage }) {
   const [files, setFiles] = useState(given.files);

@@ -3,14 +3,178 @@ import {
   type Change,
   type ClusterEvent,
   changesOf,
+  happens,
+  isScore,
+  type Plan,
   type SimulatedGroup,
   type SimulatedStep,
+  servicesOf,
   simulate,
   type VerificationSubject,
 } from '../index.ts';
-import { ClusterPicture } from './cluster-picture.tsx';
 
-interface Props {
+/** More addresses of a group are only counted. */
+const shownAddresses = 4;
+/** More groups make the picture too long, and slow. */
+const drawnGroups = 30;
+
+interface ClusterPictureProps {
+  readonly plan: Plan;
+  readonly step: SimulatedStep;
+  /** What can happen to the nodes; a picture without it only shows. */
+  readonly changes?: readonly Change[];
+  readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
+  /** Addresses to point out, and what is said of them. */
+  readonly marked?: { readonly addresses: ReadonlySet<string>; readonly as: 'new' | 'removed' } | undefined;
+}
+
+/** The nodes side by side, each with its checks and links, and with the groups of addresses that it has or could have. */
+export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: ClusterPictureProps) {
+  return (
+    <ul class="nodes">
+      {plan.nodes.map(({ name }) => {
+        const own = changes.filter(({ breaks }) => breaks.node === name);
+        const isOff = step.conditions.away.has(name);
+        return (
+          <li key={name} class={isOff ? 'node off' : 'node'}>
+            <h3>{name}</h3>
+            {plan.instances.slice(0, drawnGroups).map((instance) => (
+              <Slot key={instance.group} {...{ plan, instance, node: name, step, marked }} />
+            ))}
+            {plan.instances.length > drawnGroups && (
+              <p>and {plan.instances.length - drawnGroups} more groups</p>
+            )}
+            <Services title="on every node" ids={clonesIn(plan)} />
+            {own.length > 0 && (
+              <div class="switches">
+                {own.map((change) => (
+                  <Switch key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
+                ))}
+              </div>
+            )}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+type SwitchProps = Pick<ClusterPictureProps, 'step' | 'onEvent'> & { readonly change: Change };
+
+function Switch({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
+  const isBroken = !happens(step.conditions, breaks);
+  const action = inWords(isBroken ? heals : breaks);
+  return (
+    <button
+      type="button"
+      class={isBroken ? 'broken' : ''}
+      aria-label={`${action}${'object' in breaks ? ' on' : ''} ${breaks.node}`}
+      onClick={() => onEvent?.(isBroken ? heals : breaks)}
+    >
+      {action}
+    </button>
+  );
+}
+
+/** What a button lets happen on its node. */
+function inWords(event: ClusterEvent): string {
+  if (event.kind === 'writes') return `Write ${event.value} to ${event.object.name}`;
+  if (!('object' in event)) return event.kind === 'returns' ? 'Switch on' : 'Switch off';
+  const { kind, name } = event.object;
+  const fails = event.kind === 'fails';
+  if (kind === 'script') return `${fails ? 'Fail' : 'Repair'} ${name}`;
+  if (kind === 'process') return `${fails ? 'Stop' : 'Start'} ${name}`;
+  return `${fails ? 'Cut' : 'Connect'} ${name}`;
+}
+
+type SlotProps = Pick<ClusterPictureProps, 'plan' | 'step' | 'marked'> & {
+  readonly instance: Plan['instances'][number];
+  readonly node: string;
+};
+
+/** A group on a node: filled where it runs. */
+function Slot({ plan, instance, node, step, marked }: SlotProps) {
+  const followed = plan.followed?.find(({ group }) => group === instance.group);
+  if (followed)
+    return (
+      <div class="slot">
+        <strong>{instance.group}</strong> is where {followed.resource} is promoted
+      </div>
+    );
+  const found = step.groups.find(({ group }) => group === instance.group);
+  if (!found || !instance.nodes.some((holder) => holder.node === node)) return null;
+  const { keepalived, pacemaker } = found;
+  const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
+  const isHere = before || after;
+  const only = before === after ? '' : before ? 'only with Keepalived' : 'only with Pacemaker';
+  const more = instance.addresses.length - shownAddresses;
+  const shown = marked
+    ? [...instance.addresses].sort((a, b) => Number(isMarked(b, marked)) - Number(isMarked(a, marked)))
+    : instance.addresses;
+  return (
+    <div class={isHere ? `slot here ${only && 'differs'}` : 'slot'}>
+      <strong>{instance.group}</strong> {only && <em>{only}</em>}
+      {isHere &&
+        shown.slice(0, shownAddresses).map((address) => (
+          <div
+            key={`${address.resource} ${address.address}`}
+            class={isMarked(address, marked) ? marked?.as : ''}
+          >
+            {address.address}/{address.prefixLength} {isMarked(address, marked) && <em>{marked?.as}</em>}
+          </div>
+        ))}
+      {isHere && more > 0 && <div>and {more} more</div>}
+      {isHere && <Services title="with them" ids={membersOf(plan, instance.group)} />}
+      <small>
+        {step.conditions.away.has(node) ? (
+          'off'
+        ) : (
+          <>
+            {scoreInWords('Keepalived', keepalived.scores.get(node))}
+            <br />
+            {scoreInWords('Pacemaker', pacemaker.scores.get(node))}
+          </>
+        )}
+      </small>
+    </div>
+  );
+}
+
+function scoreInWords(who: string, score = 'has no part in it'): string {
+  return `${who}${isScore(score) ? ':' : ''} ${score}`;
+}
+
+function isMarked({ address }: { readonly address: string }, marked: ClusterPictureProps['marked']): boolean {
+  return marked?.addresses.has(address) ?? false;
+}
+
+function servicesIn(plan: Plan): string[] {
+  return servicesOf(plan).map(({ id }) => id);
+}
+
+function clonesIn(plan: Plan): string[] {
+  const cloned = new Set(
+    plan.resources.flatMap((resource) => (resource.kind === 'clone' ? resource.of : [])),
+  );
+  return servicesIn(plan).filter((id) => cloned.has(id));
+}
+
+function membersOf(plan: Plan, group: string): string[] {
+  const members = plan.resources.flatMap((resource) =>
+    resource.kind === 'group' && resource.id === group ? resource.members : [],
+  );
+  return servicesIn(plan).filter((id) => members.includes(id));
+}
+
+function Services({ title, ids }: { readonly title: string; readonly ids: readonly string[] }) {
+  return ids.length > 0 ? (
+    <small>
+      {title}: {ids.join(', ')}
+    </small>
+  ) : null;
+}
+
+interface ClusterViewProps {
   readonly subject: VerificationSubject;
   /** The text has an error since. */
   readonly isOld: boolean;
@@ -19,7 +183,7 @@ interface Props {
 }
 
 /** The cluster, in which nodes, checks and links can fail, and what Keepalived and Pacemaker then do. */
-export function ClusterView({ subject, isOld, missing }: Props) {
+export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
   const changes = useMemo(() => oneForEach(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {

@@ -1,20 +1,173 @@
-import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Span } from '../index.ts';
-import { AddedFiles } from './added-files.tsx';
+import type { TargetedEvent } from 'preact';
+import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Diagnostic, Span } from '../index.ts';
 import { Choice } from './choice.tsx';
-import { Editor } from './editor.tsx';
-import { FileFields } from './file-fields.tsx';
-import { arranged, isEmpty, type PageFile, withFiles } from './file-set.ts';
+import { example } from './example.ts';
+import {
+  arranged,
+  isEmpty,
+  mainFiles,
+  type PageFile,
+  readChosen,
+  readDropped,
+  textOf,
+  withFiles,
+} from './file-set.ts';
 import { Messages } from './messages.tsx';
-import { readDropped } from './read-files.ts';
 import type { Translated } from './translated.ts';
+
+interface AddedFilesProps {
+  readonly files: readonly PageFile[];
+  /** The browser did not let the page read a dropped directory. */
+  readonly isRefused: boolean;
+  readonly onAdd: (added: readonly PageFile[]) => void;
+  readonly onNew: () => void;
+}
+
+/** The ways to give the page files, but dropping and pasting. */
+function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
+  const choose = async ({ currentTarget }: TargetedEvent<HTMLInputElement>) => {
+    const added = await readChosen(currentTarget.files);
+    currentTarget.value = '';
+    onAdd(added);
+  };
+  const isFirst = files.every(isEmpty);
+  return (
+    <div class="row">
+      <label class={isFirst ? 'button main' : 'button'}>
+        {isFirst ? 'Choose files' : 'Add files'}
+        <input type="file" multiple onChange={choose} />
+      </label>
+      <label class="button">
+        {isFirst ? 'Choose a directory' : 'Add a directory'}
+        <input type="file" ref={(input) => input?.setAttribute('webkitdirectory', '')} onChange={choose} />
+      </label>
+      <button type="button" onClick={() => (isFirst ? onAdd(example) : onNew())}>
+        {isFirst ? 'Show an example' : 'Add an empty file'}
+      </button>
+      {(isFirst || isRefused) && (
+        <span class="hint">
+          {isRefused
+            ? 'The browser does not let this page read a dropped directory: choose it with the button.'
+            : 'or drop files here, or paste one below: the keepalived.conf of each node, and what it includes'}
+        </span>
+      )}
+    </div>
+  );
+}
+
+interface EditorProps {
+  readonly file: PageFile;
+  readonly diagnostics: readonly Diagnostic[];
+  /** What to show and select. */
+  readonly place: Span | undefined;
+  readonly onText: (text: string) => void;
+}
+
+/** A text field with the numbers of its lines, and a mark at each that a message is about. */
+function Editor({ file, diagnostics, place, onText }: EditorProps) {
+  const field = useRef<HTMLTextAreaElement>(null);
+  const numbers = useRef<HTMLDivElement>(null);
+  const text = textOf(file);
+  const lines = text.split('\n');
+  useEffect(() => {
+    if (field.current && place?.file === file.path) showPlace(field.current, lines, place);
+  }, [place]);
+  // The most severe message of a line comes first.
+  const marked = new Map(
+    diagnostics
+      .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
+      .sort(([, a], [, b]) => order.indexOf(b) - order.indexOf(a)),
+  );
+  return (
+    <div class="editor">
+      <div class="numbers" ref={numbers} aria-hidden="true">
+        <pre>{lines.map((_, index) => `${index + 1}\n`).join('')}</pre>
+        {[...marked].map(([line, severity]) => (
+          <span key={line} class={severity} style={{ top: `calc(var(--line) * ${line - 1})` }} />
+        ))}
+      </div>
+      <textarea
+        ref={field}
+        aria-label={`Text of ${file.path}`}
+        placeholder="Paste a keepalived.conf here"
+        value={text}
+        wrap="off"
+        spellcheck={false}
+        autocapitalize="off"
+        autocomplete="off"
+        onInput={({ currentTarget: { value } }) => onText(value)}
+        onScroll={({ currentTarget: { scrollTop } }) => {
+          if (numbers.current) numbers.current.scrollTop = scrollTop;
+        }}
+      />
+    </div>
+  );
+}
+
+const order = ['error', 'warning', 'note'];
+
+function showPlace(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
+  const offset = (line: number, column: number) =>
+    lines.slice(0, line - 1).reduce((sum, { length }) => sum + length + 1, 0) + column - 1;
+  field.focus();
+  field.setSelectionRange(offset(at.line, at.column), offset(at.endLine, at.endColumn));
+  const lineHeight = Number.parseFloat(getComputedStyle(field).lineHeight);
+  field.scrollTop = (at.line - 4) * lineHeight;
+}
+
+interface FileFieldsProps {
+  readonly file: PageFile;
+  readonly files: readonly PageFile[];
+  readonly translated: Translated;
+  readonly onChange: (changed: Partial<PageFile>) => void;
+  readonly onFiles: (files: readonly PageFile[]) => void;
+}
+
+/** The name of a file, and of its node. */
+function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsProps) {
+  const rename = (path: string) => {
+    if (path === '' || files.some((other) => other.path === path)) return;
+    const { place: whole = file.path } = file;
+    onChange({ path, place: whole.slice(0, whole.length - file.path.length) + path });
+  };
+  const node = translated.translation.plan?.nodes.find((planNode) => planNode.file === file.path);
+  return (
+    <div class="row">
+      <label>
+        File{' '}
+        <input
+          type="text"
+          size={12}
+          value={file.path}
+          onChange={({ currentTarget: { value } }) => rename(value.trim())}
+        />
+      </label>
+      {mainFiles(files).includes(file) && (
+        <label>
+          Node{' '}
+          <input
+            type="text"
+            size={8}
+            value={file.nodes ?? ''}
+            placeholder={node?.name ?? ''}
+            onInput={({ currentTarget: { value } }) => onChange({ nodes: value })}
+          />
+        </label>
+      )}
+      <button type="button" onClick={() => onFiles(arranged(files.filter((other) => other !== file)))}>
+        Remove {file.path}
+      </button>
+    </div>
+  );
+}
 
 const emptyFile: PageFile = {
   path: 'keepalived.conf',
   content: { kind: 'text', text: '', encoding: 'utf-8' },
 };
 
-interface Props {
+interface ConfigurationsProps {
   readonly title: string;
   readonly translated: Translated;
   readonly files: readonly PageFile[];
@@ -22,7 +175,7 @@ interface Props {
 }
 
 /** The files of a cluster, one of them in an editor, with the messages about all. */
-export function Configurations({ title, translated, files, onFiles }: Props) {
+export function Configurations({ title, translated, files, onFiles }: ConfigurationsProps) {
   const heading = useId();
   const [chosen, setChosen] = useState(0);
   const [place, setPlace] = useState<Span>();

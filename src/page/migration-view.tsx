@@ -1,6 +1,103 @@
 import { useMemo } from 'preact/hooks';
-import { simulate, type VerificationSubject } from '../index.ts';
-import { type Bar, type Course, migrationOf } from './migration.ts';
+import { type Plan, type SimulatedStep, simulate, type VerificationSubject } from '../index.ts';
+
+/** More of anything is only counted. */
+const mostNamed = 3;
+
+/** What is up, or missing, during some moments that follow each other. */
+interface Bar {
+  /** Index of the first moment. */
+  readonly from: number;
+  readonly moments: number;
+  readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap';
+  readonly text: string;
+}
+
+/** What one script does: each lane has bars that do not overlap, in their order. */
+export interface Course {
+  readonly title: string;
+  readonly script: string;
+  readonly moments: readonly string[];
+  readonly lanes: readonly (readonly Bar[])[];
+  readonly note: string;
+}
+
+/** The way to Pacemaker and the way back, with what is up at each moment (docs/scripts.md). */
+export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: Course, back: Course] {
+  const holders = addressesByNode(plan, start);
+  const stays = (text: string) => [bar('address', 0, 4, text)];
+  const addresses = [...holders].map(([node, held]) => stays(`${node}: ${inWords(held)}`));
+  const more = addresses.length - mostNamed;
+  const shown = more > 1 ? [...addresses.slice(0, mostNamed), stays(`and on ${more} more nodes`)] : addresses;
+  const nodes = plan.nodes.map(({ name }) => name);
+  const there: Course = {
+    title: 'There',
+    script: 'migrate.sh',
+    moments: ['Before', 'Prepared', 'Cutover', 'After'],
+    lanes: [
+      ...shown,
+      // docs/measured.md
+      [keepalived(0, 2, nodes), bar('gap', 2, 1, 'no failover, about 0.1 s')],
+      [watching, bar('pacemaker', 3, 1, 'Pacemaker')],
+    ],
+    note: 'The addresses stay up where they are: in the measurements no packet was lost.',
+  };
+  const back: Course = {
+    title: 'Back',
+    script: 'rollback.sh',
+    moments: ['After', 'Pause', 'Return', 'Before'],
+    lanes: [
+      ...shown,
+      [bar('pacemaker', 0, 1, 'Pacemaker'), watching],
+      ...returning(nodes, (name) => holders.has(name)),
+    ],
+    note: `It works from every step, and no packet was lost either.${exceptionOf(plan)}`,
+  };
+  return [there, back];
+}
+
+/** Keepalived starts first where the addresses are. */
+function returning(nodes: readonly string[], isHolder: (name: string) => boolean): Bar[][] {
+  const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
+  if (first.length === 0 || others.length === 0)
+    return [[bar('gap', 1, 1, 'no failover'), keepalived(2, 2, nodes)]];
+  return [[keepalived(2, 2, first)], [bar('gap', 1, 2, 'no failover'), keepalived(3, 1, others)]];
+}
+
+/** In maintenance mode. */
+const watching = bar('watching', 1, 2, 'Pacemaker only watches');
+
+function keepalived(from: number, moments: number, nodes: readonly string[]): Bar {
+  return bar('keepalived', from, moments, `Keepalived on ${inWords(nodes)}`);
+}
+
+function bar(kind: Bar['kind'], from: number, moments: number, text: string): Bar {
+  return { kind, from, moments, text };
+}
+
+/** The nodes that have addresses, each with its own. */
+function addressesByNode({ nodes, instances }: Plan, { groups }: SimulatedStep): Map<string, string[]> {
+  const byNode = nodes.map(({ name }) => {
+    const held = groups.flatMap(({ group, keepalived }) => (keepalived.nodes.includes(name) ? group : []));
+    const own = instances.filter(({ group }) => held.includes(group));
+    return [name, own.flatMap(({ addresses }) => addresses.map(({ address }) => address))] as const;
+  });
+  return new Map(byNode.filter(([, held]) => held.length > 0));
+}
+
+/** Addresses that get no placeholder while Keepalived starts. */
+function exceptionOf({ instances }: Plan): string {
+  const some = instances.flatMap(({ addresses }) =>
+    addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
+  );
+  return some.length === 0 ? '' : ` Down until Keepalived has started: ${inWords(some)}.`;
+}
+
+function inWords(names: readonly string[]): string {
+  const more = names.length - mostNamed;
+  const shown = more > 0 ? [...names.slice(0, mostNamed - 1), `${more + 1} more`] : names;
+  return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter((part) => part !== '').join(' and ');
+}
 
 /** What is up at each moment of the migration and of the way back. */
 export function MigrationView({ subject }: { readonly subject: VerificationSubject }) {

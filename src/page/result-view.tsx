@@ -1,20 +1,233 @@
+import { lexer, type Token, type Tokens } from 'marked';
 import { useMemo, useState } from 'preact/hooks';
 import {
+  compareBundles,
   emitArtefacts,
   emitTarget,
   lvsKeepers,
   quorumPolicies,
   releaseNamed,
+  renderComparison,
   series,
+  simulate,
   type VerificationSubject,
 } from '../index.ts';
 import { zipOf } from './archive.ts';
 import { Choice } from './choice.tsx';
-import type { PageOptions } from './file-set.ts';
-import { ScrolledText } from './scrolled-text.tsx';
-import { bundleOf, commandFor } from './translated.ts';
+import { ClusterPicture } from './cluster-view.tsx';
+import { Configurations } from './configurations.tsx';
+import type { PageFile, PageOptions } from './file-set.ts';
+import { bundleOf, commandFor, useTranslation } from './translated.ts';
 
-interface Props {
+/** A generated report. Its tokens become elements, so that text of a configuration is never markup. */
+function MarkdownText({ text }: { readonly text: string }) {
+  const tokens = useMemo(() => lexer(text), [text]);
+  return <>{tokens.map(elementOf)}</>;
+}
+
+function inside(token: Token) {
+  return 'tokens' in token && token.tokens ? token.tokens.map(elementOf) : plain(token);
+}
+
+/** The lexer leaves character references as they are written. */
+function plain(token: Token): string {
+  const text = 'text' in token ? token.text : token.raw;
+  return text.replace(/&(amp|lt|gt|quot|#(\d+));/g, (_: string, name: string, code?: string) =>
+    code === undefined ? references[name as keyof typeof references] : String.fromCodePoint(Number(code)),
+  );
+}
+
+const references = { amp: '&', lt: '<', gt: '>', quot: '"' };
+
+function elementOf(token: Token, key: number) {
+  switch (token.type) {
+    case 'heading': {
+      const Heading = `h${Math.min(6, token['depth'] + 2)}` as 'h3';
+      return <Heading key={key}>{inside(token)}</Heading>;
+    }
+    case 'paragraph':
+      return <p key={key}>{inside(token)}</p>;
+    case 'list': {
+      const { ordered, items } = token as Tokens.List;
+      const List = ordered ? 'ol' : 'ul';
+      return (
+        <List key={key}>
+          {items.map((item) => (
+            <li key={item.raw}>{item.tokens.map(elementOf)}</li>
+          ))}
+        </List>
+      );
+    }
+    case 'table':
+      return <Table key={key} {...(token as Tokens.Table)} />;
+    case 'code':
+      return <pre key={key}>{token['text']}</pre>;
+    case 'codespan':
+      return <code key={key}>{token['text']}</code>;
+    case 'strong':
+      return <strong key={key}>{inside(token)}</strong>;
+    case 'em':
+      return <em key={key}>{inside(token)}</em>;
+    case 'br':
+      return <br key={key} />;
+    case 'checkbox':
+      return <span key={key}>☐ </span>;
+    case 'space':
+      return null;
+    default:
+      return <span key={key}>{inside(token)}</span>;
+  }
+}
+
+function Table({ header, rows }: Tokens.Table) {
+  return (
+    <table>
+      <thead>
+        <tr>
+          {header.map(({ tokens, text }) => (
+            <th key={text}>{tokens.map(elementOf)}</th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row, line) => (
+          <tr key={line}>
+            {row.map(({ tokens }, column) => (
+              <td key={column}>{tokens.map(elementOf)}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+interface ScrolledTextProps {
+  readonly text: string;
+  readonly isMarkdown?: boolean;
+}
+
+/** A long text in a frame of its own. */
+function ScrolledText({ text, isMarkdown = false }: ScrolledTextProps) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: it is scrolled by the keyboard too
+    <div class="text" tabIndex={0}>
+      {isMarkdown ? <MarkdownText text={text} /> : <pre>{text}</pre>}
+    </div>
+  );
+}
+
+interface ChangesProps {
+  /** The configurations above, with which both sides begin. */
+  readonly files: readonly PageFile[];
+  readonly options: PageOptions;
+}
+
+/** An old and a new configuration: what `kp2pcm diff` says, both clusters as pictures, and both texts. */
+export function Changes({ files, options }: ChangesProps) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <section aria-labelledby="changes">
+      <h2 id="changes">What changes</h2>
+      {isOpen && <Comparison files={files} options={options} />}
+      <div class="row">
+        <button type="button" onClick={() => setOpen(!isOpen)}>
+          {isOpen ? 'End the comparison' : 'Compare with another configuration'}
+        </button>
+        {!isOpen && <span class="hint">What would a change of the configuration mean for the cluster?</span>}
+      </div>
+    </section>
+  );
+}
+
+function Comparison({ files, options }: ChangesProps) {
+  const [old, setOld] = useState(files);
+  const [fresh, setFresh] = useState(files);
+  const before = useTranslation(old, options);
+  const after = useTranslation(fresh, options);
+  return (
+    <>
+      {before.subject && after.subject ? (
+        <Compared before={before.subject} after={after.subject} />
+      ) : (
+        <p>An error stands in the way: see the messages below.</p>
+      )}
+      <div class="sides">
+        <Configurations title="Old" translated={before} files={old} onFiles={setOld} />
+        <Configurations title="New" translated={after} files={fresh} onFiles={setFresh} />
+      </div>
+    </>
+  );
+}
+
+interface Sides {
+  readonly before: VerificationSubject;
+  readonly after: VerificationSubject;
+}
+
+function Compared({ before, after }: Sides) {
+  const { answer, commands, changes } = useMemo(() => {
+    const [one, other] = [comparedOf(before), comparedOf(after)];
+    const comparison = compareBundles(one, other);
+    // Other texts of the files mean nothing for the cluster, and the commands follow.
+    return { ...comparison, answer: renderComparison({ ...comparison, artefacts: [], commands: [] }).trim() };
+  }, [before, after]);
+  const [old, fresh] = [addressesOf(before), addressesOf(after)];
+  return (
+    <>
+      <div role="status">
+        {answer.split('\n').map((line, index) => (
+          <p key={index} class={line.startsWith(' ') ? 'item' : ''}>
+            {line}
+          </p>
+        ))}
+      </div>
+      {commands.length > 0 && (
+        <details>
+          <summary>Changed commands</summary>
+          <pre class="commands">{commands.join('\n')}</pre>
+        </details>
+      )}
+      {changes?.length === 0 ? (
+        <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
+      ) : (
+        <div class="sides">
+          <Side title="The old cluster" subject={before} as="removed" addresses={without(old, fresh)} />
+          <Side title="The new cluster" subject={after} as="new" addresses={without(fresh, old)} />
+        </div>
+      )}
+    </>
+  );
+}
+
+const comparedOf = ({ plan }: VerificationSubject) => ({ plan, artefacts: emitArtefacts(plan) });
+
+function addressesOf({ plan }: VerificationSubject): Set<string> {
+  return new Set(plan.instances.flatMap(({ addresses }) => addresses.map(({ address }) => address)));
+}
+
+function without(some: ReadonlySet<string>, others: ReadonlySet<string>): Set<string> {
+  return new Set([...some].filter((text) => !others.has(text)));
+}
+
+interface SideProps {
+  readonly title: string;
+  readonly subject: VerificationSubject;
+  readonly as: 'new' | 'removed';
+  readonly addresses: ReadonlySet<string>;
+}
+
+function Side({ title, subject, as, addresses }: SideProps) {
+  const [step] = useMemo(() => simulate(subject, []), [subject]);
+  return (
+    <div>
+      <h3>{title}</h3>
+      {step && <ClusterPicture plan={subject.plan} step={step} marked={{ as, addresses }} />}
+    </div>
+  );
+}
+
+interface ResultViewProps {
   readonly subject: VerificationSubject;
   /** The text has an error since. */
   readonly isOld: boolean;
@@ -27,7 +240,7 @@ interface Props {
 const views = ['Report', 'First page of migrate.sh', 'pcs commands'] as const;
 
 /** The generated files, the options that change them, and the command that writes them. */
-export function ResultView({ subject, isOld, words, options, onOptions }: Props) {
+export function ResultView({ subject, isOld, words, options, onOptions }: ResultViewProps) {
   const [view, setView] = useState<(typeof views)[number]>('Report');
   const { plan } = subject;
   const text = useMemo(() => {
@@ -62,7 +275,7 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Props)
   );
 }
 
-function Options({ options, onOptions }: Pick<Props, 'options' | 'onOptions'>) {
+function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOptions'>) {
   const choose = (name: keyof PageOptions, value: PageOptions[keyof PageOptions]) => {
     const { [name]: _, ...others } = options;
     onOptions(value === undefined || value === false ? others : { ...others, [name]: value });

@@ -1,15 +1,52 @@
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import {
   type Artefact,
   checksumsFile,
   checksumsName,
+  type ElectionGroup,
   emitArtefacts,
+  type Plan,
   quoteText,
   type Translation,
   translateGiven,
   type VerificationSubject,
 } from '../index.ts';
-import { withAssumedPeers } from './assumed-peers.ts';
 import { givenBy, type PageFile, type PageOptions } from './file-set.ts';
+
+type Contender = ElectionGroup['contenders'][number];
+
+/**
+ * The elections with the nodes whose file is not there. Each is configured as the first one that is, with the priority that
+ * the plan's score assumes.
+ */
+function withAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
+  const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
+  return elections.map((election) => {
+    const [known] = election.contenders;
+    const own = election.contenders.filter(({ node }) => node === known?.node);
+    return {
+      ...election,
+      contenders: [
+        ...election.contenders,
+        ...unknown.flatMap((node) => own.map((contender) => peerOf(contender, node, plan))),
+      ],
+    };
+  });
+}
+
+function peerOf(known: Contender, node: string, { instances }: Plan): Contender {
+  return {
+    ...known,
+    node,
+    members: known.members.map(
+      ({ takesAtStart: _, givesWayToOwner: _own, sourceAddress: _from, ...member }) => {
+        const nodes = instances.find((instance) => instance.instances.includes(member.instance))?.nodes ?? [];
+        const scoreOf = (name: string) => nodes.find((holder) => holder.node === name)?.score ?? 0;
+        return { ...member, priority: member.priority + scoreOf(node) - scoreOf(known.node) };
+      },
+    ),
+  };
+}
 
 /** What the page shows of a file set. */
 export interface Translated {
@@ -41,4 +78,37 @@ export function bundleOf({ plan }: VerificationSubject, words: readonly string[]
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
   return [...artefacts, checksums] satisfies (Pick<Artefact, 'text' | 'executable'> & { name: string })[];
+}
+
+/** The translation of the files as they are. One that takes long waits until typing pauses. */
+export function useTranslation(files: readonly PageFile[], options: PageOptions): Translated {
+  const [translated, setTranslated] = useState(() => translateFiles(files, options));
+  const tookMs = useRef(0);
+  const isFirst = useRef(true);
+  useLayoutEffect(() => {
+    if (isFirst.current) {
+      isFirst.current = false;
+      return undefined;
+    }
+    const timer = setTimeout(
+      () => {
+        const began = performance.now();
+        setTranslated(translateFiles(files, options));
+        tookMs.current = performance.now() - began;
+      },
+      tookMs.current > 50 ? tookMs.current : 0,
+    );
+    return () => clearTimeout(timer);
+  }, [files, options]);
+  return translated;
+}
+
+/** What `kp2pcm page FILES…` puts into the page, as JSON. */
+export interface GivenPage {
+  readonly files: readonly PageFile[];
+  readonly options: PageOptions;
+}
+
+export function givenIn(json: string): GivenPage {
+  return json.trim() === '' ? { files: [], options: {} } : JSON.parse(json);
 }

@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import type { FailoverFault, Place } from './plan-elements.ts';
+import type { FailoverFault, Place } from './plan.ts';
 
 /** Messages in their order, of which one about today's failover is said once: its further places are notes, unless each has a suggestion. */
 export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {

@@ -1,23 +1,215 @@
+import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import type {
-  Alert,
-  Balancer,
-  CheckOffer,
-  Colocation,
-  Constraint,
-  FailoverFault,
-  FencingLevel,
-  Followed,
-  NeededScript,
-  Order,
-  Origin,
-  Place,
-  PlanFile,
-  Property,
-  Resource,
-} from './plan-elements.ts';
 
-export type * from './plan-elements.ts';
+/** A place in the input, as in the plan's JSON. */
+export type Place = Pick<Span, 'file' | 'line' | 'column'>;
+
+/** Where an element of the plan comes from and how well it matches. */
+export interface Origin {
+  /** Name of the rule's file in the directory of its subject, in src/mapping. */
+  readonly rule: string;
+  readonly fidelity: 'exact' | 'equivalent' | 'approximate';
+  /** The reason for the element, in one line. */
+  readonly why: string;
+  readonly from: readonly Place[];
+}
+
+interface PlanElement {
+  readonly id: string;
+  readonly origin: Origin;
+}
+
+interface LocationElement extends PlanElement {
+  readonly resource: string;
+}
+
+interface RuleElement extends LocationElement {
+  /** Only on this node; everywhere if absent. */
+  readonly node?: string;
+}
+
+export interface Operation {
+  /** `monitor`, `start`, `stop`, or another action of the agent. */
+  readonly name: string;
+  /** Name and value as for pcs, e.g. interval=10s. */
+  readonly options: Readonly<Record<string, string>>;
+}
+
+export interface Primitive extends PlanElement {
+  readonly kind: 'primitive';
+  /** `ocf:heartbeat:IPaddr2`, `systemd:haproxy`; a fencing device is `stonith:fence_ipmilan`. */
+  readonly agent: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  /** Parameters that apply on one node only. */
+  readonly attributesOnNodes?: readonly {
+    readonly node: string;
+    readonly attributes: Readonly<Record<string, string>>;
+  }[];
+  readonly operations: readonly Operation[];
+  readonly meta: Readonly<Record<string, string>>;
+}
+
+export interface Group extends PlanElement {
+  readonly kind: 'group';
+  /** Ids of primitives, in starting order. */
+  readonly members: readonly string[];
+  readonly meta: Readonly<Record<string, string>>;
+}
+
+export interface Clone extends PlanElement {
+  readonly kind: 'clone';
+  /** pcs names it after the primitive: `ID-clone`. */
+  readonly id: string;
+  readonly of: string;
+  readonly meta: Readonly<Record<string, string>>;
+}
+
+export type Resource = Primitive | Group | Clone;
+
+/** `resource prefers node=score`. The id is the one that pcs derives. */
+export interface LocationPreference extends LocationElement {
+  readonly kind: 'prefers';
+  readonly node: string;
+  readonly score: number;
+}
+
+/** `resource avoids node`: never there. */
+export interface LocationBan extends LocationElement {
+  readonly kind: 'avoids';
+  readonly node: string;
+}
+
+/** A score for nodes on which the comparison with the attribute is true; for an unset attribute only `ne` is. */
+export interface LocationRule extends RuleElement {
+  readonly kind: 'rule';
+  readonly score: number | '-INFINITY';
+  readonly attribute: string;
+  readonly operation: 'eq' | 'lt' | 'ne';
+  readonly value: string;
+}
+
+/** The attribute's own value is the score, a number or -INFINITY, on nodes that have the attribute. */
+export interface LocationScore extends RuleElement {
+  readonly kind: 'score-attribute';
+  readonly attribute: string;
+}
+
+/** A score for nodes on which one of these attributes is not set: an agent there has not reported yet. */
+export interface LocationWithoutReport extends RuleElement {
+  readonly kind: 'unreported';
+  readonly score: number;
+  readonly attributes: readonly string[];
+}
+
+/** Location rules that use node attributes; pcs accepts given ids for them. */
+export type AttributeRule = LocationRule | LocationScore | LocationWithoutReport;
+
+export type Constraint = LocationPreference | LocationBan | AttributeRule;
+
+/**
+ * `resource` runs where `with` runs: always, or with a score that is added to the others. The score applies to the
+ * whole group or clone.
+ */
+export interface Colocation extends PlanElement {
+  readonly resource: string;
+  readonly with: string;
+  readonly score: number | 'INFINITY' | '-INFINITY';
+}
+
+/** A group that runs where a resource of the administrator is promoted, and starts after that. */
+export interface Followed extends PlanElement {
+  readonly group: string;
+  /** A promotable clone, which is in the cluster and not in the plan. */
+  readonly resource: string;
+}
+
+/** The action of `second` starts after that of `first` has finished. */
+export interface Order extends PlanElement {
+  readonly first: string;
+  readonly second: string;
+  /** The action of `first`, and of `second` unless secondAction is set. */
+  readonly action: 'start' | 'stop';
+  readonly secondAction?: 'start' | 'stop';
+  /** Optional: it applies only if both actions are in one transition. */
+  readonly strength: 'Mandatory' | 'Optional';
+  /** Whether the reverse actions happen in the reverse order. */
+  readonly symmetrical: boolean;
+}
+
+/** A program that every node runs at every event of the cluster, as hacluster. */
+export interface Alert extends PlanElement {
+  readonly path: string;
+  /** Environment variables of the program. */
+  readonly options: Readonly<Record<string, string>>;
+  /** The program runs once for each. pcs 0.11.5 fails at a value with an apostrophe. */
+  readonly recipients: readonly { readonly id: string; readonly value: string }[];
+}
+
+/** The devices that must all succeed at this level to fence the node; the levels are tried in order. */
+export interface FencingLevel extends PlanElement {
+  readonly node: string;
+  /** From 1. */
+  readonly level: number;
+  readonly devices: readonly string[];
+}
+
+export interface Property {
+  readonly name: string;
+  readonly value: string;
+  readonly origin: Origin;
+}
+
+/** A node that balances services with IPVS, and what manages IPVS there after the addresses have moved to Pacemaker. */
+export interface Balancer {
+  readonly node: string;
+  /** Keepalived without VRRP in a separate unit, or a clone of ldirectord. */
+  readonly keeper: 'keepalived' | 'ldirectord';
+  readonly origin: Origin;
+}
+
+/** A check that --manage-services would replace by the service itself, or by a ping. */
+export interface CheckOffer {
+  /** Id of the agent that runs the check now. */
+  readonly check: string;
+  readonly agent: string;
+  /** The host that ocf:pacemaker:ping would ping. */
+  readonly host?: string;
+}
+
+/** A file that a check, a notify script or the reader of a FIFO needs on a node, and that the plan does not contain. */
+export interface NeededScript {
+  readonly node: string;
+  /** As in the configuration: without a directory it is searched in the PATH. */
+  readonly path: string;
+  /** A program is run; the script of an interpreter is only read. The preflight looks into all, and into some only that. */
+  readonly access: 'run' | 'read' | 'look';
+  /** The user that runs or reads it; absent: keepalived_script if that account exists, else root. */
+  readonly user?: string;
+  readonly group?: string;
+  readonly from: Place;
+}
+
+/** A file that must be on the nodes before the cluster is configured. */
+export interface PlanFile {
+  /** The only node that gets it; absent: all nodes. */
+  readonly node?: string;
+  readonly path: string;
+  /** Octal, as for chmod. */
+  readonly mode: string;
+  readonly content: string;
+  readonly why: string;
+}
+
+/** Something that is wrong with the failover of today, for whoever signs the migration. */
+export interface FailoverFault {
+  /** What, without a capital letter and a full stop. */
+  readonly summary: string;
+  /** What Keepalived does, and what the cluster will do. */
+  readonly detail: string;
+  /** What to change; absent where nobody can. */
+  readonly help?: string;
+  readonly from: readonly Place[];
+}
 
 /** The version of the plan's JSON format. Fields may be added without a new number; a change of meaning needs the next. */
 export const planFormat = 'kp2pcm.plan/1';

@@ -1,10 +1,251 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import type { ElectionGroup } from '../keepalived/election/contender.ts';
+import {
+  activeNodesIn,
+  type ClusterEvent,
+  type Conditions,
+  conditionsFor,
+  type ElectionGroup,
+  type Masters,
+  type Settled,
+  settle,
+} from '../keepalived/election.ts';
+import { servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { announcedDeviations, instanceOf } from './deviations.ts';
-import { type ComparedGroup, type Divergence, GroupHistory } from './group-history.ts';
-import { holdersOf, type PacemakerState, placementKey, type Scheduler } from './placement.ts';
-import { possibleEvents, type Scenario } from './scenarios.ts';
+import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
+import { choicesOf, possibleEvents, type Scenario } from './scenarios.ts';
+
+/** Where Pacemaker runs a group. */
+export interface Placement {
+  /** Nodes on which any of its members is up, sorted. */
+  readonly nodes: readonly string[];
+  /** All members are up on the one node, or none anywhere; services of kp2pcm.yaml may be missing. */
+  readonly whole: boolean;
+  /** Those that follow the addresses are down, and the addresses up without them. */
+  readonly lacksService: boolean;
+}
+
+/** A state in which Pacemaker has nothing left to do. */
+export interface PacemakerState {
+  readonly conditions: Conditions;
+  /** By the group's id. */
+  readonly placements: ReadonlyMap<string, Placement>;
+  /** Where they were first, if a node has just started: its agents had not reported yet. */
+  readonly early?: ReadonlyMap<string, Placement>;
+}
+
+/** Pacemaker's scheduler, which simulates one state after the other. */
+export interface Scheduler {
+  /** All nodes up and every check passed. */
+  start(): PacemakerState | Promise<PacemakerState>;
+  next(
+    before: PacemakerState,
+    event: ClusterEvent,
+    options: { quorate: boolean },
+  ): PacemakerState | Promise<PacemakerState>;
+}
+
+/** Who has the addresses: without quorum Pacemaker also counts a node that died, since it cannot fence it. */
+export function holdersOf({ nodes }: Placement, { away }: Conditions): string[] {
+  return nodes.filter((node) => !away.has(node));
+}
+
+/** One text for equal placements. */
+export function placementKey({ nodes, whole, lacksService }: Placement): string {
+  return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
+}
+
+/** Where the groups are after a run of crm_simulate, from its output under the last heading, the same in all versions. */
+export function placementsIn(output: string, plan: Plan): Map<string, Placement> {
+  const heading = output.search(/^Revised cluster status:/im);
+  if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
+  const places = runningIn(output.slice(heading));
+  const { resources, nodes } = plan;
+  const services = new Set(servicesOf(plan).map(({ id }) => id));
+  return new Map(
+    resources.flatMap((resource) => {
+      if (resource.kind !== 'group') return [];
+      const missing = resource.members.filter((member) => services.has(member) && !places.has(member));
+      const perMember = resource.members
+        .filter((member) => !missing.includes(member))
+        .map((member) => places.get(member) ?? []);
+      const found = nodes.map(({ name }) => name).filter((name) => perMember.some((on) => on.includes(name)));
+      const whole = found.length === 0 || perMember.every((on) => on.length === 1 && on[0] === found[0]);
+      const lacksService = found.length > 0 && missing.length > 0;
+      return [[resource.id, { nodes: found.sort(), whole, lacksService }] as const];
+    }),
+  );
+}
+
+/** `vip-192.0.2.10 (ocf:heartbeat:IPaddr2): Started lb1`, a unit as `squid (systemd:squid)`, with more or less around it; a blocked one in brackets. */
+function runningIn(status: string): Map<string, string[]> {
+  const found = new Map<string, string[]>();
+  for (const line of status.split('\n')) {
+    const [, resource, where] =
+      /^[\s*|]*(\S+)\s+\((?:ocf|systemd|service|lsb):[^)]*\):\s+Started\s+(.*)$/.exec(line) ?? [];
+    if (resource === undefined || where === undefined) continue;
+    const nodes = where.replace(/\(.*?\)/g, ' ').split(/[\s[\],]+/);
+    found.set(resource, [...(found.get(resource) ?? []), ...nodes.filter((word) => word !== '')]);
+  }
+  return found;
+}
+
+/** A failover group with its counterpart in the plan. */
+interface ComparedGroup {
+  readonly election: ElectionGroup;
+  /** Id of the Pacemaker group. */
+  readonly id: string;
+  readonly deviations: readonly Deviation[];
+}
+
+/** What was seen of a group after an event. */
+interface Seen {
+  readonly conditions: Conditions;
+  readonly placement: Placement;
+  /** Where it was before, and where it went while a node that has just started had not reported. */
+  readonly start?: { readonly before: readonly string[]; readonly early: Placement };
+}
+
+/** A step at which Pacemaker did something that Keepalived does not. */
+interface Divergence {
+  /** The nodes on which Keepalived might have the addresses then, each a list of nodes. */
+  readonly expected: readonly (readonly string[])[];
+  readonly found: Placement;
+  /** It is over when all checks of the node that has just started have reported. */
+  readonly isEarly: boolean;
+  /** Where both had the group before. */
+  readonly before: readonly string[];
+  /** The announcements that explain it, the fewest that do; undefined if none do. */
+  readonly announcedBy: readonly Deviation[] | undefined;
+}
+
+/** What Keepalived's next step depends on. */
+type Standing = Pick<Settled, 'masters' | 'stopped'>;
+
+/** Follows one group from event to event in both worlds. */
+export class GroupHistory {
+  readonly group: ComparedGroup;
+  /** False after a difference that nothing explains, or where Keepalived itself never settles. */
+  continues = true;
+  private readonly seen: Seen[] = [];
+  private explanation: readonly Deviation[] = [];
+  private belief: readonly Standing[] = [{ masters: [] }];
+
+  constructor(group: ComparedGroup) {
+    this.group = group;
+  }
+
+  /** Where the group was seen last. */
+  get before(): readonly string[] {
+    return this.seen.at(-1)?.placement.nodes ?? [];
+  }
+
+  /** The nodes on which Keepalived might have the addresses under these conditions, as far as this history shows. */
+  expected(conditions: Conditions): readonly (readonly string[])[] {
+    const election = explained(this.group, this.explanation);
+    const possible = follow(this.belief, election, conditions, this.seen.at(-1)?.conditions);
+    return distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+  }
+
+  /**
+   * @param early where Pacemaker had the group until all checks of a node that has just started had reported
+   * @returns the divergence, if this step is the first that the explanation so far does not cover
+   */
+  step(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
+    const { before } = this;
+    const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
+    const election = explained(this.group, this.explanation);
+    const { possible, agreeing, isEarly } = this.judge(index, this.belief, election, this.explanation);
+    if (possible.length === 0) this.continues = false;
+    else if (agreeing.length > 0) this.belief = agreeing;
+    else {
+      const expected = distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+      const announcedBy = this.explain();
+      if (!announcedBy) this.continues = false;
+      return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
+    }
+    return undefined;
+  }
+
+  /** The possible results of Keepalived at an event, and which of them was seen. */
+  private judge(
+    index: number,
+    belief: readonly Standing[],
+    election: ElectionGroup,
+    explanation: readonly Deviation[],
+  ) {
+    const seen = this.seen[index];
+    if (!seen) throw new RangeError('nothing was seen then');
+    const { conditions, placement, start } = seen;
+    const possible = follow(belief, election, conditions, this.seen[index - 1]?.conditions);
+    const isEarly = start !== undefined && !waits(election, possible, start, explanation);
+    const agreeing = possible.filter(
+      ({ masters }) => !isEarly && agrees(election, masters, placement, explanation),
+    );
+    return { possible, agreeing, isEarly };
+  }
+
+  /** Looks for the fewest announcements under which all that was seen is what Keepalived would do. */
+  private explain(): readonly Deviation[] | undefined {
+    const bySize = choicesOf(this.group.deviations).sort((a, b) => a.length - b.length);
+    for (const chosen of bySize) {
+      const election = explained(this.group, chosen);
+      let belief: readonly Standing[] = [{ masters: [] }];
+      for (const index of this.seen.keys()) belief = this.judge(index, belief, election, chosen).agreeing;
+      if (belief.length === 0) continue;
+      this.belief = belief;
+      this.explanation = chosen;
+      return chosen;
+    }
+    return undefined;
+  }
+}
+
+function explained({ election }: ComparedGroup, deviations: readonly Deviation[]): ElectionGroup {
+  return deviations.reduce((group, { applied }) => applied(group), election);
+}
+
+function follow(
+  belief: readonly Standing[],
+  election: ElectionGroup,
+  conditions: Conditions,
+  last?: Conditions,
+): readonly Standing[] {
+  const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
+  const next = belief.flatMap(({ masters, stopped }) =>
+    settle(election, conditionsFor(election, stopped, conditions, last), masters, { started }),
+  );
+  return [...new Map(next.map((end) => [`${end.masters} ${[...(end.stopped ?? [])]}`, end])).values()];
+}
+
+function agrees(
+  election: ElectionGroup,
+  masters: Masters,
+  { nodes, whole, lacksService }: Placement,
+  explanation: readonly Deviation[],
+): boolean {
+  const holders = activeNodesIn(election, masters);
+  if (lacksService) return holders.length === 0 && explanation.some(({ withoutService }) => withoutService);
+  return whole && holders.join() === nodes.join();
+}
+
+/**
+ * When Keepalived starts, it takes nothing from a master during three advert intervals, nor, with weight 0, before the first
+ * successful check: until then the group stays where it was, or moves directly to its final node. If no node has it, one must
+ * take it without waiting for a check result, which may never come.
+ */
+function waits(
+  election: ElectionGroup,
+  possible: readonly Standing[],
+  { before, early }: NonNullable<Seen['start']>,
+  explanation: readonly Deviation[],
+): boolean {
+  if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
+  return possible.some(({ masters }) => agrees(election, masters, early, explanation));
+}
+
+function distinct<T>(lists: readonly (readonly T[])[]): (readonly T[])[] {
+  return [...new Map(lists.map((list) => [list.join(), list])).values()];
+}
 
 /** A translation, as far as it can be measured. */
 export interface VerificationSubject {

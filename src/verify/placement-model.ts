@@ -1,16 +1,344 @@
+import type { Span } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { type ClusterEvent, type Conditions, usualConditions } from '../keepalived/election/conditions.ts';
-import type { Constraint, Group, Plan, PlanInstance, Resource } from '../plan/plan.ts';
-import type { Attributes } from './cib-status.ts';
-import type { VerificationSubject } from './compare.ts';
 import {
-  attributesOn,
-  usualAttributes,
-  type WatchedAttribute,
-  watchedAttributes,
-} from './node-attributes.ts';
-import type { PacemakerState, Placement, Scheduler } from './placement.ts';
-import { mostChanges, RunningServices } from './running-services.ts';
+  adjustmentOf,
+  after,
+  type ClusterEvent,
+  type Conditions,
+  type Contender,
+  type ElectionGroup,
+  isSame,
+  type ObjectName,
+  objectKey,
+  stateOf,
+  stillStopped,
+  stoppedServices,
+  stopsServices,
+  type TrackedObject,
+  usualConditions,
+} from '../keepalived/election.ts';
+import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
+import { contentsOf, servicesOf } from '../plan/contents.ts';
+import { attributeName, attributePrefixes } from '../plan/element-ids.ts';
+import type { Constraint, Group, Place, Plan, PlanInstance, Primitive, Resource } from '../plan/plan.ts';
+import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
+import { instanceOf } from './deviations.ts';
+
+/** The status section of a CIB, as text: what the scheduler reads about nodes and their attributes. */
+
+export type Attributes = Readonly<Record<string, string>>;
+
+const escaped = (text: string) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+/** A CIB with all nodes up, nothing running yet, and these attributes. */
+export function withNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
+  const nodes = [...attributes].map(([node, own]) => nodeState(node, own)).join('');
+  const names = [...attributes.keys()].map(
+    (node) => `<node id="${escaped(node)}" uname="${escaped(node)}"/>`,
+  );
+  return cib
+    .replace(/ have-quorum="[^"]*"/, '')
+    .replace(/<cib /, '<cib have-quorum="1" ')
+    .replace(/<nodes(?:\/>|>[\s\S]*?<\/nodes>)/, () => `<nodes>${names.join('')}</nodes>`)
+    .replace(/<status(?:\/>|>[\s\S]*?<\/status>)/, () => `<status>${nodes}</status>`);
+}
+
+/**
+ * A node that returns. The scheduler keeps a failed node's history in the file, so its resources would still be active there;
+ * a real cluster erases it. And without it crm_simulate takes an earlier migration to the node for one that is under way.
+ */
+export function withReturned(cib: string, node: string, attributes: Attributes): string {
+  return cib
+    .replace(/<lrm_rsc_op [^>]*operation="migrate_(?:to|from)"[^>]*\/>/g, '')
+    .replace(nodeStatePattern(node), () => nodeState(node, attributes));
+}
+
+/** New values of a node's attributes. */
+export function withAttributes(cib: string, node: string, attributes: Attributes): string {
+  return cib.replace(nodeStatePattern(node), (state) =>
+    state
+      .replace(/\s*<transient_attributes[\s\S]*?<\/transient_attributes>/, '')
+      .replace('</node_state>', () => `${transient(node, attributes)}</node_state>`),
+  );
+}
+
+function nodeStatePattern(node: string): RegExp {
+  const name = escaped(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  // Lazy, or the slash of an element without content goes to the wrong side, and the next node with it.
+  return new RegExp(`<node_state [^>]*uname="${name}"[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
+}
+
+function nodeState(node: string, attributes: Attributes): string {
+  const id = escaped(node);
+  const state = 'in_ccm="true" crmd="online" join="member" expected="member"';
+  const lrm = `<lrm id="${id}"><lrm_resources/></lrm>`;
+  return `<node_state id="${id}" uname="${id}" ${state}>${lrm}${transient(node, attributes)}</node_state>`;
+}
+
+function transient(node: string, attributes: Attributes): string {
+  const id = escaped(node);
+  const pairs = Object.entries(attributes).map(
+    ([name, value]) =>
+      `<nvpair id="status-${id}-${name.replace(/[^\w.-]/g, '.')}" name="${name}" value="${escaped(value)}"/>`,
+  );
+  const list = `<instance_attributes id="status-${id}">${pairs.join('')}</instance_attributes>`;
+  return `<transient_attributes id="${id}">${list}</transient_attributes>`;
+}
+
+/** A node attribute that an agent of the plan sets, and the tracked object that it reports, if there is one. */
+export interface WatchedAttribute {
+  readonly attribute: string;
+  /** Absent where it reports none. */
+  readonly object?: ObjectName;
+  /** Nodes on which the agent runs. */
+  readonly nodes: readonly string[];
+  /** What the agent writes for a state of the object. */
+  readonly writes: (state: number) => string;
+  /** The cluster counts it itself: it is known as soon as the node is up. */
+  readonly isCounted?: true;
+  /** How long a change of the object goes unnoticed, at most. */
+  readonly noticedWithinMs: (isFailure: boolean) => number;
+}
+
+/** What an agent with these parameters writes for the state of its object: 1 passed and 0 failed, or a file's value. */
+type Writes = (state: number, parameters: Primitive['attributes']) => string;
+
+const oneIfBad: Writes = (state) => (state === 0 ? '1' : '0');
+const oneIfGood: Writes = (state) => (state === 0 ? '0' : '1');
+
+const written: Readonly<Record<string, Writes>> = {
+  'ocf:kp2pcm:track': oneIfBad,
+  'ocf:kp2pcm:track-process': oneIfBad,
+  'ocf:heartbeat:ethmonitor': oneIfGood,
+  'ocf:pacemaker:ping': oneIfGood,
+  // The final state is compared: by then no node waits any more.
+  'ocf:kp2pcm:preempt-delay': () => '0',
+  'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
+    const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
+    const adjustment = adjustmentOf(file, value);
+    return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
+  },
+};
+
+/**
+ * The attributes of a plan. An interface is known by its name, anything else by the lines that define it; where an expansion
+ * puts several objects on one line, by the attribute's name too.
+ */
+export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
+  const objects = groups.flatMap(({ contenders }) => contenders.flatMap(trackedBy));
+  const { primitives, services } = contentsOf(plan);
+  return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
+    const { agent, attributes } = resource;
+    if (services.includes(resource)) return failures(resource, plan, objects);
+    const attribute = attributes['name'];
+    if (attribute === undefined) return [];
+    const nodes = nodesOf(resource, plan);
+    const noticedWithinMs = noticing(resource);
+    const writes = written[agent];
+    if (!writes) return [];
+    const object = objectOf(resource, objects);
+    // Its agent never sees a failure.
+    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysGood(object, objects)))
+      return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
+    return object
+      ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
+      : [];
+  });
+}
+
+/** What the instances of a node and their sync group track. */
+export function trackedBy({ members, syncGroup }: Contender): TrackedObject[] {
+  return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
+}
+
+/** The attributes of each node while every check passes and every file contains 0. */
+function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
+  const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
+  for (const resource of contentsOf(plan).primitives) {
+    const { agent, attributes } = resource;
+    const value = written[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
+    if (value === undefined) continue;
+    const nodes = nodesOf(resource, plan);
+    for (const [node, own] of byNode) if (nodes.includes(node)) own[attributes['name'] ?? ''] = value;
+  }
+  return byNode;
+}
+
+function noticing({ agent, attributes, operations }: Primitive): WatchedAttribute['noticedWithinMs'] {
+  // Its monitor only asks whether it answers: it is told of everything but scripts.
+  const isTold = agent.startsWith('ocf:kp2pcm:track');
+  const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
+  const everyMs = millisecondsOf((isTold ? attributes['interval'] : monitor) ?? '0');
+  const { fall = '1', rise = '1', repeat_count: looks = '1', repeat_interval: pause = '0' } = attributes;
+  const lookingMs = (Number(looks) - 1) * Number(pause) * 1000;
+  return (isFailure) => everyMs * Number(isFailure ? fall : rise) + lookingMs;
+}
+
+/** So late that no failure-timeout of a test is over: 2100. */
+const neverExpires = '4102444800';
+
+/** A failed service is one whose monitor has failed: the cluster counts that in two attributes of the node. */
+function failures(service: Primitive, plan: Plan, objects: readonly TrackedObject[]): WatchedAttribute[] {
+  const object = objectOf(service, objects);
+  const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
+  if (!object || interval === undefined) return [];
+  const operation = `${service.id}#monitor_${millisecondsOf(interval)}`;
+  const nodes = nodesOf(service, plan);
+  const counted = { object, nodes, isCounted: true, noticedWithinMs: noticing(service) } as const;
+  // The final state is compared: by then it has failed as often as allowed.
+  const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
+  return [
+    { ...counted, attribute: `fail-count-${operation}`, writes },
+    { ...counted, attribute: `last-failure-${operation}`, writes: () => neverExpires },
+  ];
+}
+
+/** Pacemaker's time units, all allowed in kp2pcm.yaml; a number without a unit is seconds. */
+function millisecondsOf(time: string): number {
+  const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
+  const scale: Readonly<Record<string, number>> = {
+    ...{ us: 0.001, ms: 1, s: 1000, sec: 1000 },
+    ...{ m: 60_000, min: 60_000, h: 3_600_000, hr: 3_600_000 },
+  };
+  return Math.floor(Number(number) * (scale[unit] ?? 1000));
+}
+
+function objectOf(
+  { attributes, origin }: Primitive,
+  objects: readonly TrackedObject[],
+): ObjectName | undefined {
+  const link = attributes['interface'];
+  if (link !== undefined) return { kind: 'interface', name: link };
+  const defined = objects.filter(
+    ({ kind, from }) =>
+      kind !== 'interface' && from.some((span) => origin.from.some((place) => isAt(span, place))),
+  );
+  const named = (attribute = '') =>
+    defined.find(({ kind, name }) => attributeName(attributePrefixes[kind], name) === attribute);
+  const attribute = attributes['name'];
+  // Where the name was taken it has a number at its end.
+  return named(attribute) ?? named(attribute?.replace(/_\d+$/, '')) ?? defined[0];
+}
+
+function isAlwaysGood({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
+  return objects.some(
+    (object) => object.kind === kind && object.name === name && object.inPacemaker === 'success',
+  );
+}
+
+function isAt(span: Span, place: Place): boolean {
+  return span.file === place.file && span.line === place.line && span.column === place.column;
+}
+
+function nodesOf({ id }: Primitive, { nodes, constraints }: Plan): string[] {
+  const banned = constraints.flatMap((constraint) =>
+    constraint.kind === 'avoids' && constraint.resource === `${id}-clone` ? [constraint.node] : [],
+  );
+  return nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
+}
+
+/** The attributes that a node has under these conditions. */
+export function attributesOn(
+  watched: readonly WatchedAttribute[],
+  node: string,
+  conditions: Conditions,
+): Attributes {
+  const { away, unusual } = conditions;
+  return Object.fromEntries(
+    watched
+      .filter(({ nodes }) => nodes.includes(node))
+      .map(({ attribute, object, writes, isCounted }) => [
+        attribute,
+        // A service that the cluster has stopped has not failed.
+        writes(object ? stateOf(isCounted ? { away, unusual } : conditions, node, object) : 1),
+      ]),
+  );
+}
+
+type Placements = PacemakerState['placements'];
+
+/** Groups that are drawn to each other's services may change places again and again. */
+export const mostChanges = 5;
+
+/** The services that run only with a group, in a plan, and the checks that fail wherever they do not run. */
+export class RunningServices {
+  private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
+  /** Checks of services that are members of a group. */
+  private readonly members: readonly {
+    readonly node: string;
+    readonly key: string;
+    readonly group: string;
+  }[];
+
+  constructor({ plan, elections }: { readonly plan: Plan; readonly elections: readonly ElectionGroup[] }) {
+    const services = new Set(servicesOf(plan));
+    const agents = new Map(plan.resources.map((resource) => [resource.id, resource]));
+    const units = plan.resources.flatMap((group) =>
+      (group.kind === 'group' ? group.members : []).flatMap((id) => {
+        const member = agents.get(id);
+        return member?.kind === 'primitive' && services.has(member)
+          ? unitsOfAgent(member.agent).map((unit) => ({ unit, group: group.id }))
+          : [];
+      }),
+    );
+    const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
+      // It should not run then: its group would never come to rest.
+      if (reverse) return undefined;
+      const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
+      return units.find((known) => known.unit === unit)?.group;
+    };
+    this.members = elections.flatMap(({ contenders }) =>
+      contenders.flatMap((contender) =>
+        trackedBy(contender).flatMap((object) => {
+          const { node } = contender;
+          const group = groupOf(object);
+          return group === undefined ? [] : [{ node, key: objectKey(node, object), group }];
+        }),
+      ),
+    );
+    this.elections = elections.filter(stopsServices).flatMap((election) => {
+      const instance = instanceOf(election, plan);
+      return instance ? [{ election, group: instance.group }] : [];
+    });
+  }
+
+  /**
+   * The conditions with the checks that fail since their service does not run on the node.
+   *
+   * @param when at once: only those that fail before anything else happens
+   */
+  besides(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
+    if (this.elections.length + this.members.length === 0) return conditions;
+    const runs = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
+    const stopped = new Set(
+      this.elections.reduce<ReadonlySet<string>>((all, { election, group }) => {
+        const masters = election.contenders.flatMap(({ node }, index) => (runs(group, node) ? [index] : []));
+        return stoppedServices(election, { ...conditions, stopped: all }, masters, when);
+      }, conditions.stopped ?? new Set()),
+    );
+    for (const { node, key, group } of this.members) {
+      if (runs(group, node)) stopped.delete(key);
+      else stopped.add(key);
+    }
+    return { ...conditions, stopped };
+  }
+
+  /** The conditions after an event. */
+  after({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
+    const now = after(before, event);
+    return this.besides(
+      { ...now, stopped: stillStopped(before.stopped, before, now) },
+      placements,
+      'at once',
+    );
+  }
+
+  /** What the services that have started and stopped since change; undefined if nothing. */
+  change({ conditions, placements }: PacemakerState): Conditions | undefined {
+    const now = this.besides(conditions, placements);
+    return isSame(now.stopped, conditions.stopped) ? undefined : now;
+  }
+}
 
 /** What Pacemaker adds up for a group on a node; with a sum below 0 the group cannot run there. */
 export type Scores = readonly number[];
@@ -114,7 +442,7 @@ export class PlacementModel implements Scheduler {
   }
 
   /** Members that have failed everywhere stay down, and so do those after them. */
-  private place({ members }: Group, places: readonly Place[], holder: string | undefined): Placement {
+  private place({ members }: Group, places: readonly Candidate[], holder: string | undefined): Placement {
     const sound = places.filter(({ broken }) => broken < 0);
     const [candidates, lacksService] = sound.length > 0 ? [sound, false] : [places, places.length > 0];
     const [chosen] = bestOf(candidates, holder);
@@ -150,7 +478,7 @@ export function usualNode(plan: Plan, instance: PlanInstance, holder?: string): 
 }
 
 /** Those with the highest sum; if the holder is among them, the group stays there. */
-function bestOf<T extends Pick<Place, 'name' | 'sum'>>(
+function bestOf<T extends Pick<Candidate, 'name' | 'sum'>>(
   places: readonly T[],
   holder: string | undefined,
 ): T[] {
@@ -221,7 +549,7 @@ interface Node {
   readonly attributes: Attributes;
 }
 
-interface Place {
+interface Candidate {
   readonly name: string;
   readonly sum: number;
   /** The first member that has failed there, or -1. */

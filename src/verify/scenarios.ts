@@ -2,11 +2,12 @@ import {
   after,
   type ClusterEvent,
   type Conditions,
+  countedObjects,
+  type ElectionGroup,
   happens,
+  type TrackedObject,
   usualConditions,
-} from '../keepalived/election/conditions.ts';
-import type { ElectionGroup, TrackedObject } from '../keepalived/election/contender.ts';
-import { countedObjects } from '../keepalived/election/effective-priority.ts';
+} from '../keepalived/election.ts';
 
 /** Events, one after the other; the cluster settles after each. */
 export type Scenario = readonly ClusterEvent[];

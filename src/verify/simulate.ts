@@ -1,21 +1,50 @@
-import { after, type ClusterEvent, type Conditions } from '../keepalived/election/conditions.ts';
-import type { ElectionGroup } from '../keepalived/election/contender.ts';
-import { effectivePriority, isInFault, priorityTerms } from '../keepalived/election/effective-priority.ts';
-import { activeNodesIn, type Masters, type Settled, settle } from '../keepalived/election/settle.ts';
-import { conditionsFor } from '../keepalived/election/stopped-services.ts';
+import {
+  activeNodesIn,
+  after,
+  type ClusterEvent,
+  type Conditions,
+  conditionsFor,
+  type ElectionGroup,
+  effectivePriority,
+  isInFault,
+  type Masters,
+  priorityTerms,
+  type Settled,
+  settle,
+} from '../keepalived/election.ts';
+import { secondsInWords } from '../plan/failover-time.ts';
 import type { FailoverFault, Plan } from '../plan/plan.ts';
-import { secondsInWords } from '../plan/seconds-in-words.ts';
-import type { VerificationSubject } from './compare.ts';
+import { GroupHistory, holdersOf, type VerificationSubject } from './compare.ts';
 import { announcedDeviations, instanceOf } from './deviations.ts';
-import { faultsBehind } from './faults-behind.ts';
-import { GroupHistory } from './group-history.ts';
-import { type WatchedAttribute, watchedAttributes } from './node-attributes.ts';
-import { holdersOf } from './placement.ts';
-import { type ModelledState, PlacementModel, type Scores } from './placement-model.ts';
+import {
+  type ModelledState,
+  PlacementModel,
+  type Scores,
+  trackedBy,
+  type WatchedAttribute,
+  watchedAttributes,
+} from './placement-model.ts';
 import { eventInWords, movedInWords } from './report.ts';
 
+/** What is known to be wrong with the check or link that fails: why its failure moves nothing. */
+function faultsBehind(
+  event: ClusterEvent | undefined,
+  { plan, elections }: VerificationSubject,
+): readonly FailoverFault[] {
+  if (event?.kind !== 'fails') return [];
+  const { node, object } = event;
+  const contenders = elections.flatMap((election) => election.contenders.filter((one) => one.node === node));
+  const lines = contenders
+    .flatMap(trackedBy)
+    .filter(({ kind, name }) => kind === object.kind && name === object.name)
+    .flatMap(({ from }) => from);
+  return (plan.faults ?? []).filter((fault) =>
+    fault.from.some((place) => lines.some(({ file, line }) => file === place.file && line === place.line)),
+  );
+}
+
 /** Where one of the two has a group's addresses, and why. */
-export interface Holding {
+interface Holding {
   readonly nodes: readonly string[];
   /** By node: `150 − 60 = 90`, `is off`, or why it cannot have them. */
   readonly scores: ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
 import { series } from '../../grammar/source/release.ts';
-import { commandForms, emitted } from '../../src/cli/options.ts';
+import { commandForms, emitted } from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
 interface CompletedOption {

@@ -1,5 +1,4 @@
-import { commandForms, unlisted } from '../../src/cli/options.ts';
-import { parseArguments } from '../../src/cli/parse-arguments.ts';
+import { commandForms, parseArguments, unlisted } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
 /** The man page of kp2pcm: what `--help` prints, of the program and then of each command. */

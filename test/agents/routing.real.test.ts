@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
-import { routeParameters, ruleParameters } from '../../src/mapping/network/ip-words.ts';
+import { routeParameters, ruleParameters } from '../../src/mapping/network/virtual-routing.ts';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from '../keepalived/understand-text.ts';

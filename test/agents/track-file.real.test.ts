@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { adjustmentOf } from '../../src/keepalived/election/effective-priority.ts';
+import { adjustmentOf } from '../../src/keepalived/election.ts';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { virtualInterfacesOf } from '../../src/keepalived/instances/virtual-interfaces.ts';
+import { virtualInterfacesOf } from '../../src/keepalived/instances/interfaces.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { translate } from '../../src/translate.ts';
 import { closeNamespace, inNamespaceSync, namespace } from '../daemon/election/namespace.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { expandBraces } from '../../grammar/reader/expand-braces.ts';
-import { globPaths } from '../../grammar/reader/glob.ts';
+import { expandBraces } from '../../grammar/reader/definitions.ts';
+import { globPaths } from '../../grammar/reader/includes.ts';
 
 test.each([
   ['*.conf', ['a.conf', 'b.conf']],

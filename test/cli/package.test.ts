@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { commandForms } from '../../src/cli/options.ts';
+import { commandForms } from '../../src/cli/parse-arguments.ts';
 import { bashCompletion, fishCompletion, zshCompletion } from '../../templates/package/completions.ts';
 import { manPage } from '../../templates/package/man-page.ts';
 

@@ -1,5 +1,4 @@
-import type { Companion } from '../../src/companion/companion.ts';
-import { readCompanion } from '../../src/companion/read-companion.ts';
+import { type Companion, readCompanion } from '../../src/companion/companion.ts';
 
 /** A kp2pcm.yaml without errors. */
 export function companionOf(text: string): Companion {

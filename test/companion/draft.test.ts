@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readCompanion } from '../../src/companion/read-companion.ts';
+import { readCompanion } from '../../src/companion/companion.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
 import { translatedCases, translationInput } from '../fixtures.ts';
 

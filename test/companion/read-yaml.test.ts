@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readCompanion } from '../../src/companion/read-companion.ts';
+import { readCompanion } from '../../src/companion/companion.ts';
 import { maxCharacters, readYaml } from '../../src/companion/read-yaml.ts';
-import type { YamlValue } from '../../src/companion/yaml-value.ts';
+import type { YamlValue } from '../../src/companion/shape.ts';
 
 const read = (text: string) => readYaml(text, 'kp2pcm.yaml');
 const found = (text: string) =>

@@ -2,7 +2,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { companionSchema, readCompanion } from '../../src/companion/read-companion.ts';
+import { companionSchema, readCompanion } from '../../src/companion/companion.ts';
 import { fieldsOf, noteFields } from '../docs/schema-fields.ts';
 import { fullCompanion } from './full-companion.ts';
 

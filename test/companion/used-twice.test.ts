@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fsidsOf } from '../../src/mapping/services/nfs-exports.ts';
+import { fsidsOf } from '../../src/mapping/services/service-resources.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { companionOf } from './companion-of.ts';

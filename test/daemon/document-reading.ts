@@ -1,4 +1,4 @@
-import { addressText } from '../../src/emit/config-values.ts';
+import { addressText } from '../../src/emit/config-document.ts';
 import { parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { checkerProcess } from './ask-daemon.ts';
 import { folderPath, programPath } from './named-things.ts';

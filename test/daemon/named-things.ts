@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { VirtualServer } from '../../src/keepalived/lvs/settle-virtual-server.ts';
+import type { VirtualServer } from '../../src/keepalived/lvs/virtual-server.ts';
 import type { NodeConfiguration, ScriptUser } from '../../src/keepalived/node-configuration.ts';
 import { routingFiles } from './routing-files.ts';
 

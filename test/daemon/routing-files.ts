@@ -1,5 +1,5 @@
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
-import { routingNames } from '../../src/keepalived/routing/routing-names.ts';
+import { routingNames } from '../../src/keepalived/routing/routing-configuration.ts';
 import { walkBound } from '../../src/keepalived/words/bound-directive.ts';
 
 type Kind = keyof typeof routingNames;

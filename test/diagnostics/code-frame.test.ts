@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeFrame } from '../../src/diagnostics/code-frame.ts';
-import { displayWidth } from '../../src/diagnostics/display-width.ts';
+import { codeFrame, displayWidth } from '../../src/diagnostics/render-human.ts';
 
 const at = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',

@@ -1,7 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { terminalColours } from '../../src/diagnostics/colours.ts';
-import { renderHuman } from '../../src/diagnostics/render-human.ts';
+import { renderHuman, terminalColours } from '../../src/diagnostics/render-human.ts';
 import { flood, misspelt, plain, sources } from './sample-diagnostics.ts';
 
 test('a diagnostic shows its summary, place, frame, detail, notes, help and suggestion, in this order', () => {

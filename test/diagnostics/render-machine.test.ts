@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
-import { renderGithub } from '../../src/diagnostics/render-github.ts';
-import { renderJson } from '../../src/diagnostics/render-json.ts';
-import { renderSarif } from '../../src/diagnostics/render-sarif.ts';
+import { renderGithub, renderJson, renderSarif } from '../../src/diagnostics/render-for-programs.ts';
 import { flood, misspelt, plain } from './sample-diagnostics.ts';
 
 const options = { version: '1.2.3', findings: catalogue, pathOf: (file: string) => `ha/${file}` };

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { diffArtefacts } from '../../src/diff/diff-artefacts.ts';
+import { diffArtefacts } from '../../src/diff/compare-plans.ts';
 import { requireTool } from '../require-tool.ts';
 
 const lines = (count: number) => Array.from({ length: count }, (_, index) => `line ${index}\n`).join('');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type ComparedArtefact, diffArtefacts } from '../../src/diff/diff-artefacts.ts';
+import { type ComparedArtefact, diffArtefacts } from '../../src/diff/compare-plans.ts';
 
 const script = (text: string, executable = true): ComparedArtefact => ({
   name: 'migrate.sh',

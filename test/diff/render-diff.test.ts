@@ -1,8 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { noColours, terminalColours } from '../../src/diagnostics/colours.ts';
-import type { PlanChange } from '../../src/diff/compare-plans.ts';
-import { diffArtefacts } from '../../src/diff/diff-artefacts.ts';
+import { noColours, terminalColours } from '../../src/diagnostics/render-human.ts';
+import { diffArtefacts, type PlanChange } from '../../src/diff/compare-plans.ts';
 import { type Comparison, renderJson, renderMarkdown, renderText } from '../../src/diff/render.ts';
 
 const changes: PlanChange[] = [

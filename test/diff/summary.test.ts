@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { changedCommands } from '../../src/diff/changed-commands.ts';
-import { comparePlans } from '../../src/diff/compare-plans.ts';
+import { changedCommands, comparePlans } from '../../src/diff/compare-plans.ts';
 import { summaryOf } from '../../src/diff/summary.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';

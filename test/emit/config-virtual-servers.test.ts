@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { virtualServerOf } from '../../src/emit/config-virtual-servers.ts';
+import { virtualServerOf } from '../../src/emit/config-document.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 
 const text = `

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { cibXml } from '../../src/emit/cib.ts';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
+import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';

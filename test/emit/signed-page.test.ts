@@ -3,8 +3,8 @@ import { comparePlans } from '../../src/diff/compare-plans.ts';
 import { summaryOf } from '../../src/diff/summary.ts';
 import { emitReport } from '../../src/emit/report.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
+import { secondsInWords } from '../../src/plan/failover-time.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { secondsInWords } from '../../src/plan/seconds-in-words.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 

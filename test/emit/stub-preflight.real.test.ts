@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { clusterSettingsDefaultFates } from '../../src/mapping/cluster-settings/default-fates.ts';
+import { clusterSettingsDefaultFates } from '../../src/mapping/default-fates.ts';
 import type { NeededScript, Plan, Primitive } from '../../src/plan/plan.ts';
 import { planOf } from '../docs/fixture-plans.ts';
 import { samplePlans } from './sample-plans.ts';

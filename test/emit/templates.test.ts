@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
-import { planPage } from '../../src/emit/plan-page.ts';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { emitScripts, scriptNames } from '../../src/emit/scripts.ts';
+import { emitScripts, planPage, scriptNames } from '../../src/emit/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const folder = new URL('../../templates/', import.meta.url);

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../../grammar/ast/nodes.ts';
-import { parse } from '../../grammar/parse.ts';
-import { createLexer, KeepalivedParser } from '../../grammar/parser.ts';
+import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
 import { readNode } from '../../grammar/reader/read-node.ts';
 import { memoryTree } from '../memory-tree.ts';
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lookUp, rootTable } from '../../grammar/directives/index.ts';
-import { suggestElsewhere, suggestKeyword } from '../../grammar/directives/suggest.ts';
+import { lookUp, rootTable, suggestElsewhere, suggestKeyword } from '../../grammar/directives/index.ts';
 import { placedKeywords } from './keyword-paths.ts';
 
 const instance = lookUp(rootTable, 'vrrp_instance')?.children ?? [];

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { virtualServerOf } from '../../src/emit/config-virtual-servers.ts';
+import { virtualServerOf } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord/ldirectord-file.ts';
+import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from './understand-text.ts';
 

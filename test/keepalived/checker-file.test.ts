@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
-import { virtualServerOf } from '../../src/emit/config-virtual-servers.ts';
+import { virtualServerOf } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { fixtureSubjects } from '../laws/subjects.ts';

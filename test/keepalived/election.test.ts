@@ -1,19 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import {
+  activeNodesIn,
+  adjustmentOf,
   after,
   type ClusterEvent,
+  type Contender,
+  type ElectionGroup,
+  type ElectionMember,
+  effectivePriority,
   happens,
+  masterDownMs,
+  settle,
+  skewMs,
+  type TrackedObject,
   usualConditions,
-} from '../../src/keepalived/election/conditions.ts';
-import type {
-  Contender,
-  ElectionGroup,
-  ElectionMember,
-  TrackedObject,
-} from '../../src/keepalived/election/contender.ts';
-import { adjustmentOf, effectivePriority } from '../../src/keepalived/election/effective-priority.ts';
-import { activeNodesIn, settle } from '../../src/keepalived/election/settle.ts';
-import { masterDownMs, skewMs } from '../../src/keepalived/election/timers.ts';
+} from '../../src/keepalived/election.ts';
 
 const script = (weight: number, reverse = false): TrackedObject => ({
   kind: 'script',

@@ -12,7 +12,9 @@ export function functionsWithSuggestions(): string[] {
   const files = ['grammar', 'src/keepalived'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       // These two carry suggestions from one message to another.
-      .filter((path) => path.endsWith('.ts') && !/(?:superseded|source.diagnostic)\.ts$/.test(path))
+      .filter(
+        (path) => path.endsWith('.ts') && !/(?:one-mistake-one-message|source.diagnostic)\.ts$/.test(path),
+      )
       .map((path) => join(root, folder, path)),
   );
   return files.flatMap((file) => {

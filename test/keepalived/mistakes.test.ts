@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
+import { renderJson, renderSarif } from '../../src/diagnostics/render-for-programs.ts';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
-import { renderJson } from '../../src/diagnostics/render-json.ts';
-import { renderSarif } from '../../src/diagnostics/render-sarif.ts';
 import { translateAlone, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 import { functionsAtWork, functionsWithSuggestions } from './functions-with-suggestions.ts';

@@ -1,5 +1,4 @@
-import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import type { Span } from '../../grammar/source/span.ts';
+import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
 import { translateAlone } from '../memory-tree.ts';
 
 export const secure = 'global_defs {\n  enable_script_security\n  script_user root\n}\n';

@@ -4,7 +4,7 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../../src/keepalived/node-configuration.ts';
 import { understand } from '../../src/keepalived/understand.ts';
-import { withoutSuperseded } from '../../src/keepalived/words/superseded.ts';
+import { withoutSuperseded } from '../../src/keepalived/words/one-mistake-one-message.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 

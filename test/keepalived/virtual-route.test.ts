@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readRoundTripMs } from '../../src/keepalived/routing/route-metrics.ts';
-import { parseCNumber } from '../../src/keepalived/routing/routing-names.ts';
+import { readRoundTripMs } from '../../src/keepalived/routing/route.ts';
+import { parseCNumber } from '../../src/keepalived/routing/routing-configuration.ts';
 import { instanceWith } from './understand-text.ts';
 
 const routeWith = (entry: string) => {

@@ -9,7 +9,7 @@ import type {
   EntryKind,
 } from '../../grammar/directives/spec.ts';
 import { lineOfWords, printConfiguration } from '../../grammar/print.ts';
-import type { Span } from '../../grammar/source/span.ts';
+import type { Span } from '../../grammar/source/diagnostic.ts';
 
 // Whole configurations out of the directive tables: keywords in their blocks, arguments of their shapes, entries of theirs,
 // and sometimes an unexpected word.

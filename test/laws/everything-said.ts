@@ -1,6 +1,5 @@
-import { renderGithub } from '../../src/diagnostics/render-github.ts';
+import { renderGithub, renderJson } from '../../src/diagnostics/render-for-programs.ts';
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
-import { renderJson } from '../../src/diagnostics/render-json.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/target.ts';
 import { type Translation, targetNames } from '../../src/translation.ts';

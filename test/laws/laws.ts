@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect } from 'vitest';
 import { keywordsOf } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
-import { companionName } from '../../src/cli/companion-file.ts';
+import { companionName } from '../../src/cli/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
 import { possibleFates } from '../../src/mapping/default-fates.ts';
 import type { Place, Plan } from '../../src/plan/plan.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Contender, ElectionGroup } from '../../src/keepalived/election/contender.ts';
-import { countedObjects } from '../../src/keepalived/election/effective-priority.ts';
+import { type Contender, countedObjects, type ElectionGroup } from '../../src/keepalived/election.ts';
 import type { Translation } from '../../src/translation.ts';
 import { type ReadCandidate, type ReadCheck, stories } from './placement-stories.ts';
 import { fixtureSubjects, translationOf } from './subjects.ts';

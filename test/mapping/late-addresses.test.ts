@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
+import type { AddressForm } from '../../src/plan/contents.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
+import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Constraint, Fate, Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { codesOf, planNodes, translateAlone, translateNodes } from '../memory-tree.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { visibleJson, visibleLine, visibleText } from '../../src/shell/visible-text.ts';
+import { visibleJson, visibleLine, visibleText } from '../../src/shell/quote-text.ts';
 
 test.each([
   ['an escape sequence', 'a\x1b[31mb', 'a<U+001B>[31mb'],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClusterEvent } from '../../src/keepalived/election/conditions.ts';
+import type { ClusterEvent } from '../../src/keepalived/election.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';

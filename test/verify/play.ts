@@ -2,16 +2,19 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CrmSimulation, cibFor } from '../../src/cli/verify/crm-simulation.ts';
-import { programRunner } from '../../src/cli/verify/run-program.ts';
+import { CrmSimulation, cibFor, programRunner } from '../../src/cli/verify/crm-simulation.ts';
 import { cibXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
-import { Comparison, type VerificationSubject } from '../../src/verify/compare.ts';
-import { type PacemakerState, placementKey, type Scheduler } from '../../src/verify/placement.ts';
+import {
+  Comparison,
+  type PacemakerState,
+  placementKey,
+  type Scheduler,
+  type VerificationSubject,
+} from '../../src/verify/compare.ts';
 import { PlacementModel } from '../../src/verify/placement-model.ts';
-import { renderVerification } from '../../src/verify/render.ts';
-import { reportOf, type VerificationReport } from '../../src/verify/report.ts';
+import { renderVerification, reportOf, type VerificationReport } from '../../src/verify/report.ts';
 import { chooseScenarios, type Scenario } from '../../src/verify/scenarios.ts';
 import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
 import { translateNodes } from '../memory-tree.ts';

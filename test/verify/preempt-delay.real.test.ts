@@ -4,8 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
-import { type Attributes, withAttributes, withNodes, withReturned } from '../../src/verify/cib-status.ts';
-import { placementKey, placementsIn } from '../../src/verify/placement.ts';
+import { placementKey, placementsIn } from '../../src/verify/compare.ts';
+import {
+  type Attributes,
+  withAttributes,
+  withNodes,
+  withReturned,
+} from '../../src/verify/placement-model.ts';
 import { requireTool } from '../require-tool.ts';
 import { onlyBest, pair } from './delayed-pair.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Progress } from '../../src/cli/verify/progress.ts';
+import { Progress } from '../../src/cli/verify/verify-command.ts';
 
 it('estimates the time left on a terminal once it has seen a tenth, and writes nothing elsewhere', () => {
   const shown = (isTTY: boolean) => {

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
-import { renderVerification } from '../../src/verify/render.ts';
-import { reportOf } from '../../src/verify/report.ts';
+import { renderVerification, reportOf } from '../../src/verify/report.ts';
 import { configuration } from '../cli/cli-run.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ClusterEvent } from '../../src/keepalived/election/conditions.ts';
+import type { ClusterEvent } from '../../src/keepalived/election.ts';
 import { simulate } from '../../src/verify/simulate.ts';
 import { subjects, translationOf } from '../laws/subjects.ts';
 import { translateNodes } from '../memory-tree.ts';

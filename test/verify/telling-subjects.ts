@@ -1,5 +1,4 @@
-import type { ElectionGroup } from '../../src/keepalived/election/contender.ts';
-import { countedObjects } from '../../src/keepalived/election/effective-priority.ts';
+import { countedObjects, type ElectionGroup } from '../../src/keepalived/election.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 
 export type NamedSubject = readonly [name: string, subject: VerificationSubject];

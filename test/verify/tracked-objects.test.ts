@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { after, type ClusterEvent, usualConditions } from '../../src/keepalived/election/conditions.ts';
-import type { TrackedKind } from '../../src/keepalived/election/contender.ts';
-import { activeNodesIn, settle } from '../../src/keepalived/election/settle.ts';
+import {
+  activeNodesIn,
+  after,
+  type ClusterEvent,
+  settle,
+  type TrackedKind,
+  usualConditions,
+} from '../../src/keepalived/election.ts';
 import type { Constraint } from '../../src/plan/plan.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { scenarioInWords } from '../../src/verify/report.ts';

@@ -1,13 +1,68 @@
+import type { ExecFileException } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election/conditions.ts';
-import { withAttributes, withNodes, withReturned } from '../../verify/cib-status.ts';
-import type { VerificationSubject } from '../../verify/compare.ts';
-import { withFewerAddresses } from '../../verify/fewer-addresses.ts';
-import { attributesOn, type WatchedAttribute, watchedAttributes } from '../../verify/node-attributes.ts';
-import { type PacemakerState, placementKey, placementsIn, type Scheduler } from '../../verify/placement.ts';
-import { mostChanges, RunningServices } from '../../verify/running-services.ts';
-import { ProgramFailed, type RunProgram } from './run-program.ts';
+import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
+import {
+  type PacemakerState,
+  placementKey,
+  placementsIn,
+  type Scheduler,
+  type VerificationSubject,
+} from '../../verify/compare.ts';
+import { withFewerAddresses } from '../../verify/deviations.ts';
+import {
+  attributesOn,
+  mostChanges,
+  RunningServices,
+  type WatchedAttribute,
+  watchedAttributes,
+  withAttributes,
+  withNodes,
+  withReturned,
+} from '../../verify/placement-model.ts';
+
+/** A program ended with an error; the message has its last lines. */
+export class ProgramFailed extends Error {}
+/** A program is not installed. */
+export class ProgramMissing extends ProgramFailed {}
+
+/** Runs a program and gives what it wrote to its standard output. */
+export type RunProgram = (program: string, words: readonly string[]) => Promise<string>;
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The environment of the programs that `verify` runs. */
+function programEnvironment(env: Environment): Environment {
+  // crm_simulate is in sbin, which is not in every user's path: next to each bin.
+  const path = (env['PATH'] ?? '/usr/bin:/bin').split(':');
+  const beside = path.flatMap((directory) =>
+    directory.endsWith('/bin') ? directory.replace(/bin$/, 'sbin') : [],
+  );
+  // Messages in English.
+  return { ...env, LC_ALL: 'C', PATH: [...path, ...beside].join(':') };
+}
+
+/** Only `verify` starts programs: the module is loaded then, under the name that the build does not replace (see build.mjs). */
+// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
+const childProcess = () => import('child_process');
+
+/** How this process runs programs. */
+export function programRunner(env: Environment): RunProgram {
+  const environment = programEnvironment(env);
+  return async (program, words) => {
+    const { execFile } = await childProcess();
+    return new Promise((resolve, reject) => {
+      const done = (error: ExecFileException | null, stdout: string, stderr: string) => {
+        if (!error) return resolve(stdout);
+        const Problem = error.code === 'ENOENT' ? ProgramMissing : ProgramFailed;
+        const said = stderr || stdout || error.message;
+        reject(new Problem(`${program} ${words.join(' ')}: ${said.trim()}`));
+      };
+      const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024, env: environment } as const;
+      execFile(program, [...words], options, done);
+    });
+  };
+}
 
 interface SimulatedState extends PacemakerState {
   /** The CIB with its status. */

@@ -5,8 +5,15 @@ import {
   type BoundDirective,
   childrenNamed,
 } from '../words/bound-directive.ts';
-import { type Reading, type ReadingLog, type Setting, usedValue } from '../words/reading-log.ts';
-import { readBoolean, readLeadingWhole, readLenientWhole } from '../words/values.ts';
+import {
+  type Reading,
+  type ReadingLog,
+  readBoolean,
+  readLeadingWhole,
+  readLenientWhole,
+  type Setting,
+  usedValue,
+} from '../words/reading-log.ts';
 import { strictly } from './strict-mode.ts';
 
 /** How a new master tells its neighbours where the addresses are: gratuitous ARPs, unsolicited neighbour advertisements. */

@@ -1,6 +1,6 @@
 import type { GlobalDefinitions } from '../global-settings.ts';
 import type { RulePreferences } from '../routing/routing-configuration.ts';
-import type { Definitions } from '../tracking/definitions.ts';
+import type { Definitions } from '../tracking/tracked-objects.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import type { Family } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';

@@ -1,6 +1,5 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import { isNoProgram, readScriptCall } from '../tracking/script-string.ts';
-import { reportUnquoted, type ScriptUser } from '../tracking/vrrp-script.ts';
+import { isNoProgram, readScriptCall, reportUnquoted, type ScriptUser } from '../tracking/vrrp-script.ts';
 import { type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 

@@ -1,4 +1,4 @@
-import { takeBack } from '../words/entry-messages.ts';
+import { takeBack } from '../words/entry-words.ts';
 import type { ReadingLog, Setting } from '../words/reading-log.ts';
 
 /** A setting that strict mode decides; for some Keepalived logs this. */

@@ -1,9 +1,9 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { dropOption, takeBack } from '../words/entry-messages.ts';
-import { canBeInterface } from '../words/interface-name.ts';
+import { dropOption, takeBack } from '../words/entry-words.ts';
 import { bitsOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
+import { canBeInterface } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
 /**

@@ -1,20 +1,286 @@
+import type { Span } from '../../../grammar/source/diagnostic.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
+import { keepalivedFindings } from '../findings.ts';
 import { readRoute } from '../routing/route.ts';
 import { readRule } from '../routing/rule.ts';
 import { type DefaultWeight, readTrackLists } from '../tracking/track-entries.ts';
-import { argumentOf, type BoundDirective, childrenNamed, entriesOf } from '../words/bound-directive.ts';
-import { canBeInterface, reportImpossibleInterface } from '../words/interface-name.ts';
-import type { Reading, ReadingLog, Setting } from '../words/reading-log.ts';
-import { readBoolean, readLenientWhole, readSecondsMs, readWhole } from '../words/values.ts';
+import {
+  argumentOf,
+  argumentSpan,
+  argumentsOf,
+  type BoundDirective,
+  childrenNamed,
+  entriesOf,
+} from '../words/bound-directive.ts';
+import { takeBack } from '../words/entry-words.ts';
+import { type IpAddress, isMulticast, parseBareAddress } from '../words/ip-address.ts';
+import {
+  canBeInterface,
+  type Reading,
+  type ReadingLog,
+  readBoolean,
+  readLenientWhole,
+  readSecondsMs,
+  readWhole,
+  reportImpossibleInterface,
+  type Setting,
+} from '../words/reading-log.ts';
 import { readAnnouncement } from './announcement.ts';
-import { readAddressing } from './instance-addressing.ts';
-import { readBehaviour } from './instance-behaviour.ts';
 import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
-import { readRole } from './instance-role.ts';
-import { readTransport } from './instance-transport.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
 import { strictly } from './strict-mode.ts';
+import { readAddressing } from './virtual-address.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
+
+/** What an instance does with packets, adverts and messages, apart from the election. */
+function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
+  const { block, log, globals } = facts;
+  const [from] = childrenNamed(block, 'notify_deleted');
+  // Of these only repeated lines and wrong values matter.
+  log.flag(block, 'linkbeat_use_polling');
+  log.last(block, 'debug', 0, readLenientWhole);
+  log.last(block, 'skip_check_adv_addr', false, readSkip);
+  const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
+  for (const [keyword, inStrict] of Object.entries(adverts))
+    strictly(log.last(block, keyword, inStrict, readBoolean), inStrict, facts, true);
+  const notifiesDeleted: Setting<boolean> = { value: from !== undefined, from };
+  return {
+    /** The host answers on the addresses. */
+    accepts: readAccept(facts),
+    /** False with a line: Keepalived ignores it, since a virtual interface has it anyway. */
+    promotesSecondaries: hasVirtualInterface ? readPromotion(facts) : log.isOn(block, 'promote_secondaries'),
+    smtpAlert: log.last(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
+    /** Of the instance itself; what is not set here comes from its group and global_defs. */
+    notifiesPriorityChanges: readPriorityChanges(block, log),
+    /** DELETED is reported when a reload removes the instance, instead of FAULT. */
+    notifiesDeleted,
+  };
+}
+
+export function readPriorityChanges(block: BoundDirective, log: ReadingLog): Setting<boolean | undefined> {
+  return log.last<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
+}
+
+/** In strict mode only the owner of the addresses accepts packets; in version 2 not even with accept. */
+function readAccept({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
+  const given = log.last<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
+    value: line.directive.words[0].value === 'accept',
+  }));
+  if (!given.value || isOwner || !strict || version !== 2) return given;
+  if (given.from) takeBack(given.from, 'strict mode excludes it in VRRP version 2', log);
+  return { value: false };
+}
+
+/** Any word that is a boolean switches it on, even `off` (measured with 2.2.7 and 2.4.3). */
+function readSkip(line: BoundDirective): Reading<boolean> {
+  const reading = readBoolean(line);
+  if ('problem' in reading || reading.value) return reading;
+  return { problem: `Keepalived treats ${argumentOf(line)} as on`, instead: true, shown: 'on' };
+}
+
+function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {
+  const from = log.flag(block, 'promote_secondaries');
+  if (!from) return { value: false };
+  log.say(from, keepalivedFindings.withoutEffect, {
+    summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
+    detail:
+      'Keepalived reports it and ignores it. It has an effect only if the addresses move to the base interface.',
+    help: 'keep the line if the addresses move to the base interface; otherwise delete it',
+  });
+  return { value: false, from };
+}
+
+type State = 'MASTER' | 'BACKUP';
+
+/**
+ * Reads state, priority and preemption of an instance, which decide about each other.
+ * @param startsByAdvert - with authentication by AH a node that does not own the addresses waits for an advert (from 2.0.0 on)
+ */
+function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolean, log: ReadingLog) {
+  const written = readState(block, log);
+  const priority = readPriority(block, written?.value, log);
+  // Without a state the owner of the addresses starts as MASTER. Strict mode ties the state to owning them, and so does AH.
+  const derived: State = priority.value === 255 ? 'MASTER' : 'BACKUP';
+  const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
+  const isKept = written && (!isOverruled || written.value === derived);
+  if (written?.from && !isKept) {
+    const reason = strict ? 'strict mode ties it to priority 255' : 'of authentication by AH';
+    log.ignore(written.from, `Keepalived makes the state ${derived}: ${reason}.`);
+  }
+  const state: Setting<State> = isKept ? written : { value: derived };
+  return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
+}
+
+/** MASTER stays MASTER when BACKUP follows. Any other word makes it BACKUP; up to 1.4 not after MASTER. */
+function readState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
+  let state: Setting<State> | undefined;
+  for (const bound of childrenNamed(block, 'state')) {
+    const word = argumentOf(bound);
+    const isBackup = word === 'BACKUP' || (word !== 'MASTER' && !isAtLeast(log.release, '2.0.0'));
+    if (isBackup && state?.value === 'MASTER') {
+      log.say(bound, keepalivedFindings.valueNotUsed, {
+        fate: 'The state is already MASTER and stays MASTER.',
+        summary: `state ${word} is ignored after state MASTER`,
+        detail: 'Keepalived uses MASTER, whichever of the two comes first.',
+        notes: state.from && [{ text: 'state MASTER is here', at: state.from.directive.span }],
+        help: 'keep one state line',
+      });
+      continue;
+    }
+    if (state?.from) log.ignore(state.from, 'A later state wins.');
+    if (word === 'MASTER' || word === 'BACKUP') {
+      state = { value: word, from: bound };
+      continue;
+    }
+    state = { value: 'BACKUP' };
+    log.say(bound, keepalivedFindings.valueNotUsed, {
+      fate: `Keepalived does not know the state ${word} and uses BACKUP.`,
+      summary: `state ${word} is neither MASTER nor BACKUP`,
+      detail: 'Keepalived reports it and uses BACKUP.',
+      at: argumentSpan(bound),
+      help: 'write MASTER or BACKUP, in capitals',
+      suggestion: meantState(word, argumentSpan(bound)),
+    });
+  }
+  return state;
+}
+
+/** `master` and `backup` in small letters, and the other name of a backup. */
+function meantState(word: string, at: Span): { at: Span; text: State } | undefined {
+  if (/^master$/i.test(word)) return { at, text: 'MASTER' };
+  return /^(?:backup|slave)$/i.test(word) ? { at, text: 'BACKUP' } : undefined;
+}
+
+/** Default 100; 255 with state MASTER and no priority (since 1.2.20); an invalid one gives 100. */
+function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
+  const given = childrenNamed(block, 'priority').length > 0;
+  const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? 255 : 100;
+  if (fallback === 255) {
+    log.warn(keepalivedFindings.masterWithoutPriority, {
+      summary: `vrrp_instance ${argumentOf(block)} has state MASTER and no priority: Keepalived uses 255`,
+      detail: 'It is then the address owner: weights have no effect, and it always takes the addresses back.',
+      at: childrenNamed(block, 'state').at(-1)?.directive.span ?? block.directive.span,
+      help: 'give it the priority that it should have',
+    });
+  }
+  return log.last(block, 'priority', fallback, (bound) => readWhole(bound, 100));
+}
+
+/**
+ * From 2.0.0 on Keepalived clears nopreempt and preempt_delay where the node starts as MASTER; before, both are used there
+ * except at a start, when the node takes the addresses at once (run with 1.3.9 and 1.4.5). An owner of the address has no
+ * nopreempt.
+ */
+function readPreemption(
+  block: BoundDirective,
+  state: State,
+  priority: number,
+  strict: boolean,
+  log: ReadingLog,
+) {
+  const lines = childrenNamed(block, 'nopreempt', 'preempt');
+  const last = lines.at(-1);
+  for (const earlier of lines.slice(0, -1)) {
+    log.ignore(earlier, 'A later line of nopreempt or preempt wins.');
+  }
+  const says = last?.directive.words[0].value;
+  const master = state === 'MASTER' && isAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
+  const cleared = master ?? (priority === 255 ? 'priority 255' : undefined);
+  if (last && says === 'nopreempt' && cleared !== undefined) {
+    const stateLine = childrenNamed(block, 'state').find((line) => argumentOf(line) === 'MASTER');
+    const suggestion =
+      stateLine && priority !== 255 ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
+    log.say(last, keepalivedFindings.nopreemptCleared, {
+      fate: `Keepalived clears nopreempt because of ${cleared}.`,
+      summary: `nopreempt has no effect with ${cleared}`,
+      detail:
+        'Keepalived clears it and logs that: when this node returns, it takes the addresses back from one with a lower priority.',
+      help:
+        priority === 255
+          ? 'an address owner always preempts'
+          : 'if the node must not preempt, give it state BACKUP',
+      notes: stateLine ? [{ text: 'the state is here', at: stateLine.directive.span }] : undefined,
+      suggestion,
+    });
+  }
+  const forbids = says === 'nopreempt' && cleared === undefined;
+  /** False if nopreempt is in effect. */
+  const preempts: Setting<boolean> = {
+    value: !forbids,
+    from: forbids || says === 'preempt' ? last : undefined,
+  };
+  const delay = log.last(block, 'preempt_delay', 0, (bound) => ({
+    instead: 0,
+    ...readSecondsMs(bound, log.release),
+  }));
+  const ends = master ?? (strict ? 'strict mode' : forbids ? 'nopreempt' : undefined);
+  if (ends !== undefined && delay.from)
+    log.ignore(delay.from, `Keepalived clears preempt_delay because of ${ends}.`);
+  return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
+}
+
+/** How the adverts of an instance are sent, apart from its interface, source and peers. */
+function readTransport(facts: InstanceFacts) {
+  const { block, log, isUnicast, hasSource } = facts;
+  const source = log.flag(block, 'track_src_ip');
+  if (source && !hasSource) takeBack(source, 'no source address is configured', log);
+  checkVrf(facts);
+  log.last(block, 'old_unicast_checksum', undefined, readChecksum);
+  const fault = log.flag(block, 'unicast_fault_no_peer');
+  if (fault && !isUnicast) {
+    log.say(fault, keepalivedFindings.alwaysInFault, {
+      summary: 'unicast_fault_no_peer, and there is no peer',
+      detail: 'Keepalived keeps the instance in FAULT: it never gets its addresses.',
+      after: 'After the migration this node can have them.',
+      help: 'add the peers to unicast_peer',
+    });
+  }
+  log.flag(block, 'check_unicast_src');
+  const ttl = log.last<number | undefined>(block, 'unicast_ttl', undefined, readWhole);
+  if (ttl.from && !isUnicast) takeBack(ttl.from, 'there are no peers', log);
+  log.last(block, 'kernel_rx_buf_size', 0, readBuffer);
+  return {
+    /** Where adverts go; undefined where they go to peers. */
+    multicastGroup: readGroup(facts),
+  };
+}
+
+/** mcast_dst_ip must be a multicast address of the family, and link-local for IPv6; one that is not clears it. */
+function readGroup({
+  block,
+  family,
+  isUnicast,
+  globals,
+  log,
+}: InstanceFacts): Setting<IpAddress | undefined> {
+  const given = log.last(block, 'mcast_dst_ip', undefined, (line): Reading<IpAddress | undefined> => {
+    const value = parseBareAddress(argumentOf(line));
+    let problem = 'not a multicast address that Keepalived accepts';
+    if (!value) problem = 'not an address';
+    else if (value.family !== family) problem = 'of another address family than the instance';
+    else if (isMulticast(value, 'link-local')) return { value };
+    return { problem, instead: undefined, shown: 'the default' };
+  });
+  if (!isUnicast) return given.value ? given : globals.multicastGroups[family];
+  if (given.from) takeBack(given.from, 'adverts go to the peers', log);
+  return { value: undefined };
+}
+
+/** The first one is used, and only in a unicast instance without an interface. */
+function checkVrf({ block, isUnicast, hasInterface, log }: InstanceFacts): void {
+  const first = log.first(block, 'vrf', (line) => ({ value: line }));
+  if (first && (!isUnicast || hasInterface))
+    takeBack(first, 'it is for unicast instances without an interface', log);
+}
+
+function readChecksum(line: BoundDirective): Reading<undefined> {
+  const [word = 'never'] = argumentsOf(line);
+  return word === 'never' ? { value: undefined } : { problem: 'not never' };
+}
+
+function readBuffer(line: BoundDirective): Reading<number> {
+  return line.directive.words.length === 2 ? readWhole(line) : { problem: 'needs exactly one number' };
+}
 
 export const unicastKeywords = [
   'unicast_src_ip',

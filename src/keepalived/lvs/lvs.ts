@@ -1,13 +1,10 @@
 import { keepalivedFindings } from '../findings.ts';
-import type { Definitions } from '../tracking/definitions.ts';
-import type { TrackedFile } from '../tracking/tracked-objects.ts';
+import type { Definitions, TrackedFile } from '../tracking/tracked-objects.ts';
 import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import type { ReadingLog } from '../words/reading-log.ts';
-import { readBoolean } from '../words/values.ts';
-import { settleVirtualServer, type VirtualServer } from './settle-virtual-server.ts';
-import { readVirtualServer } from './virtual-server.ts';
-import { readVirtualServerGroup } from './virtual-server-group.ts';
+import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
+import { readVirtualServerGroup } from './lvs-configuration.ts';
+import { readVirtualServer, settleVirtualServer, type VirtualServer } from './virtual-server.ts';
 
 /** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
 export type LvsConfiguration = ReturnType<typeof readLvs>;

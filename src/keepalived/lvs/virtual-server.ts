@@ -1,21 +1,290 @@
 import { keepalivedFindings } from '../findings.ts';
 import { readFirstNotify } from '../instances/notify-scripts.ts';
-import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { type Reading, type ReadingLog, usedValue } from '../words/reading-log.ts';
-import { readBoolean, readLenientWhole, readWhole } from '../words/values.ts';
-import { readCheckDefaults } from './check-settings.ts';
-import { readMethod } from './forwarding.ts';
-import { readName } from './http-check.ts';
-import type { CheckDefaults, Protocol, ServerContext, Service } from './lvs-configuration.ts';
-import { readMark, readServerAddress } from './server-address.ts';
-import { type Granularity, readServersInOrder, readSnmpName } from './servers-in-order.ts';
+import {
+  argumentOf,
+  argumentsOf,
+  type BlockContent,
+  type BoundDirective,
+  childrenNamed,
+} from '../words/bound-directive.ts';
+import {
+  addressKey,
+  type Family,
+  formatIpv4,
+  type IpAddress,
+  readMark,
+  readServerAddress,
+  type ServerAddress,
+} from '../words/ip-address.ts';
+import {
+  type Reading,
+  ReadingLog,
+  readBoolean,
+  readLeadingWhole,
+  readLenientWhole,
+  readWhole,
+  usedValue,
+} from '../words/reading-log.ts';
+import { readCheckDefaults, readCheckers, readConnectTimeout, readName } from './checker.ts';
+import type {
+  CheckDefaults,
+  Forwarding,
+  Protocol,
+  ServerContext,
+  Service,
+  Tunnel,
+} from './lvs-configuration.ts';
+
+/** No words after the method. */
+const plainTunnel: Tunnel = { type: 'ipip', port: 0, checksum: 'nocsum' };
+
+/** What a server has that Keepalived gives a method itself. */
+const forwardingDefault: Forwarding = { method: 'NAT', tunnel: plainTunnel };
+
+/**
+ * `NAT`, `DR` or `TUN` with the words of a tunnel. Keepalived takes the method first: where a word after it is wrong, the
+ * method is used anyway, with the tunnel as it was.
+ */
+function readForwarding(bound: BoundDirective, before?: Forwarding): Reading<Forwarding> {
+  const [method = '', ...words] = argumentsOf(bound);
+  if (method !== 'NAT' && method !== 'DR' && method !== 'TUN') {
+    return { problem: `'${method}' is not NAT, DR or TUN` };
+  }
+  const tunnel = readTunnel(words);
+  if (typeof tunnel !== 'string') return { value: { method, tunnel } };
+  const instead: Forwarding = { method, tunnel: before?.tunnel ?? plainTunnel };
+  return { problem: tunnel, instead, shown: `${method} without it` };
+}
+
+/** A tunnel, or what is wrong with it. */
+function readTunnel(words: readonly string[]): Tunnel | string {
+  let { type, port, checksum } = plainTunnel;
+  for (let index = 0; index < words.length; index++) {
+    const [word = '', next] = words.slice(index, index + 2);
+    if (word === 'type' || word === 'port') {
+      index++;
+      if (next === undefined) return `${word} has no value`;
+    }
+    if (word === 'type') {
+      if (next !== 'ipip' && next !== 'gue' && next !== 'gre') return `'${next}' is not a tunnel type`;
+      type = next;
+    } else if (word === 'port') {
+      const reading = readLeadingWhole(next ?? '', 1, 65_535);
+      if ('problem' in reading) return `the port is ${reading.problem}`;
+      port = reading.value;
+    } else if (word === 'nocsum' || word === 'csum' || word === 'remcsum') checksum = word;
+    else return `'${word}' is not an option of a tunnel`;
+  }
+  if ((type === 'gue') !== (port !== 0)) return 'only a gue tunnel has a port, and it needs one';
+  if (type === 'ipip' && checksum !== 'nocsum') return 'an ipip tunnel has no checksum';
+  if (type === 'gre' && checksum === 'remcsum') return 'a gre tunnel has no remote checksum';
+  return { type, port, checksum };
+}
+
+/** What the lines of a block make of the method before them. */
+function readMethod(
+  block: BlockContent,
+  before: Forwarding | undefined,
+  log: ReadingLog,
+): Forwarding | undefined {
+  let method = before;
+  log.last(block, ['lb_kind', 'lvs_method'], before, (line) => {
+    const reading = readForwarding(line, method);
+    method = usedValue(reading) ?? method;
+    return reading;
+  });
+  return method;
+}
+
+/** What a real server takes from its virtual server and from the rest of the file. */
+interface RealServerContext extends ServerContext {
+  readonly inherited: CheckDefaults & { readonly weight: number; readonly inhibitOnFailure: boolean };
+  /** What the virtual server's lines before the real server say, and what they all say. */
+  readonly methodBefore: Forwarding | undefined;
+  readonly forwarding: Forwarding | undefined;
+  /** Of the lines before it. */
+  readonly connectTimeoutMs: number;
+}
+
+export type RealServer = ReturnType<typeof readRealServer>;
+
+function readRealServer(block: BoundDirective, address: ServerAddress, context: RealServerContext) {
+  const { inherited, log, scriptUser } = context;
+  const defaults = readCheckDefaults(block, inherited, log);
+  return {
+    directive: block,
+    ...address,
+    weight: log.last(block, 'weight', inherited.weight, readLenientWhole).value,
+    forwarding: readMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
+    /** Connections from which on there are no new ones, and below which there are again; 0: no limit. */
+    upperThreshold: log.last(block, 'uthreshold', 0, readLenientWhole).value,
+    lowerThreshold: log.last(block, 'lthreshold', 0, readLenientWhole).value,
+    inhibitOnFailure: log.last(block, 'inhibit_on_failure', inherited.inhibitOnFailure, readBoolean).value,
+    notifyUp: readFirstNotify(block, 'notify_up', scriptUser, log),
+    notifyDown: readFirstNotify(block, 'notify_down', scriptUser, log),
+    ...defaults,
+    smtpAlert: log.last(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
+    virtualHost: readName(block, 'virtualhost', log),
+    snmpName: readSnmpName(block, log),
+    checkers: readCheckers(block, { ...context, defaults, destination: address }),
+  };
+}
+
+/** Exactly one word. */
+function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefined {
+  return log.last<string | undefined>(block, 'snmp_name', undefined, (bound) =>
+    bound.directive.words.length === 2 ? { value: argumentOf(bound) } : { problem: 'not one name' },
+  ).value;
+}
+
+/** As its lines say it: without a method it has what the virtual server has in the end. */
+interface GivenSorryServer {
+  readonly address: IpAddress;
+  readonly port: number;
+  readonly forwarding: Forwarding | undefined;
+  readonly inhibitOnFailure: boolean;
+  readonly from: BoundDirective;
+}
+
+type Granularity = string | number;
+
+/**
+ * Goes through the lines of a virtual server whose order matters. A server inherits the method and the connect_timeout
+ * before it. The first line with an address family settles it, later ones must agree; a server behind a tunnel may be
+ * of either family.
+ */
+function readServersInOrder(
+  block: BoundDirective,
+  service: Service,
+  context: Omit<RealServerContext, 'methodBefore'>,
+) {
+  const { log } = context;
+  const silent = new ReadingLog();
+  let family = service.kind === 'address' ? service.address.family : undefined;
+  let methodBefore: Forwarding | undefined;
+  let { connectTimeoutMs } = context;
+  let sorryServer: GivenSorryServer | undefined;
+  const realServers: RealServer[] = [];
+  const withoutMethod = new Set<RealServer>();
+  const granularities = new Map<BoundDirective, Reading<Granularity>>();
+  for (const line of block.children) {
+    if (line.kind !== 'keyword' || line.verdict) continue;
+    const keyword = line.directive.words[0].value;
+    methodBefore = readMethod({ children: [line] }, methodBefore, silent);
+    connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, silent);
+    if (keyword === 'ip_family') family = readIpFamily(line, family, log);
+    else if (keyword === 'persistence_granularity') {
+      const { family: its, reading } = readGranularity(line, family);
+      granularities.set(line, reading);
+      if ('value' in reading) family ??= its;
+    } else if (keyword.startsWith('sorry_server'))
+      sorryServer = readSorryLine(line, sorryServer, methodBefore, log);
+    else if (keyword === 'real_server') {
+      const address = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
+      if (!address) continue;
+      const method = readMethod(line, methodBefore, silent);
+      if (method?.method !== 'TUN') family ??= address.address.family;
+      if (method?.method === 'TUN' || family === address.address.family) {
+        const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
+        realServers.push(server);
+        // Neither of its own nor from the lines before it.
+        if (!method) withoutMethod.add(server);
+      } else wrongFamily(line, log);
+    }
+  }
+  const isTunnelled = sorryServer?.forwarding?.method === 'TUN';
+  if (sorryServer && family && sorryServer.address.family !== family && !isTunnelled) {
+    wrongFamily(sorryServer.from, log);
+    sorryServer = undefined;
+  }
+  if (!isTunnelled) family ??= sorryServer?.address.family;
+  if (!family && service.kind !== 'group') {
+    // With nothing but tunnels it is theirs if they agree, and IPv4 if not.
+    const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
+    family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
+  }
+  return { family, realServers, withoutMethod, sorryServer, granularities };
+}
+
+function readIpFamily(line: BoundDirective, known: Family | undefined, log: ReadingLog): Family | undefined {
+  const word = argumentOf(line);
+  const family = word === 'inet' ? 'ipv4' : word === 'inet6' ? 'ipv6' : undefined;
+  if (!family) log.refuse(line, 'neither inet nor inet6');
+  else if (known && known !== family) log.refuse(line, 'not the family of the servers');
+  return known ?? family;
+}
+
+/** The last valid sorry_server is used, with the settings of the lines after it. */
+function readSorryLine(
+  line: BoundDirective,
+  server: GivenSorryServer | undefined,
+  methodBefore: Forwarding | undefined,
+  log: ReadingLog,
+): GivenSorryServer | undefined {
+  const keyword = line.directive.words[0].value;
+  if (keyword === 'sorry_server') {
+    const given = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
+    if (given && server)
+      log.ignore(server.from, `The later sorry_server on line ${line.directive.span.line} wins.`);
+    if (given) return { ...given, forwarding: methodBefore, inhibitOnFailure: false, from: line };
+    log.refuse(line, 'not an address with a port');
+  } else if (!server) {
+    log.say(line, keepalivedFindings.orderDependent, {
+      fate: 'There is no sorry_server before it.',
+      summary: `${keyword} is ignored: there is no sorry_server before it`,
+      detail: 'Keepalived reports it and ignores the line.',
+      help: 'put it after sorry_server',
+    });
+  } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
+  else {
+    const reading = readForwarding(line, server.forwarding);
+    if ('problem' in reading) log.refuse(line, reading.problem, reading.shown);
+    return { ...server, forwarding: usedValue(reading) ?? server.forwarding };
+  }
+  return server;
+}
+
+function wrongFamily(line: BoundDirective, log: ReadingLog): void {
+  const keyword = line.directive.words[0].value;
+  log.say(line, keepalivedFindings.serverSkipped, {
+    fate: `Keepalived skips a ${keyword} of another family than the virtual server.`,
+    summary: `${keyword} ${argumentOf(line)} is ignored: it is not of the virtual server's family`,
+    detail:
+      'Keepalived reports it. Only a server that is reached through a tunnel (TUN) may have another family.',
+    help: 'give it an address of the same family',
+  });
+}
+
+/** Without a family a dot tells it. An IPv4 mask goes through getaddrinfo, which takes `24` for 0.0.0.24. */
+function readGranularity(bound: BoundDirective, known: Family | undefined) {
+  const text = argumentOf(bound);
+  const family = known ?? (text.includes('.') ? 'ipv4' : 'ipv6');
+  if (family === 'ipv6') return { family, reading: readWhole(bound, undefined, [1, 128]) };
+  const mask = parseInternetAddress(text);
+  const reading = mask === undefined ? { problem: 'not a netmask' } : { value: formatIpv4(BigInt(mask)) };
+  return { family, reading };
+}
+
+/** One to four numbers, decimal, octal or hexadecimal, the last of which fills the rest (inet_aton). */
+function parseInternetAddress(text: string): number | undefined {
+  const parts = text.split('.').map((part) => {
+    if (/^0x[\da-f]+$/i.test(part)) return Number.parseInt(part, 16);
+    if (/^0[0-7]*$/.test(part)) return Number.parseInt(part, 8);
+    return /^[1-9]\d*$/.test(part) ? Number(part) : Number.NaN;
+  });
+  const last = parts.pop();
+  if (last === undefined || parts.length > 3) return undefined;
+  const room = 2 ** (8 * (4 - parts.length));
+  if (!(last < room) || !parts.every((part) => part < 256)) return undefined;
+  return parts.reduce((sum, part, index) => sum + part * 2 ** (8 * (3 - index)), 0) + last;
+}
 
 /** What persistence has without a number (libipvs.h). */
-export const persistenceDefaultS = 360;
+const persistenceDefaultS = 360;
 
 const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5000, alpha: false };
 
-export type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
+type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
 
 /**
  * Reads a virtual_server block as far as its lines go; what its settings make of each other comes after that. Undefined
@@ -124,7 +393,7 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   return { kind: 'fwmark', mark };
 }
 
-export function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingLog): undefined {
+function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingLog): undefined {
   const name = block.directive.words.map(({ value }) => value).join(' ');
   log.say(block, keepalivedFindings.serverSkipped, {
     fate: `Keepalived ignores the virtual server: ${problem}.`,
@@ -179,4 +448,214 @@ function readScheduler(block: BoundDirective, log: ReadingLog) {
 function readSchedulerName(bound: BoundDirective): Reading<string> {
   const name = argumentOf(bound);
   return schedulers.has(name) ? { value: name } : { problem: 'not a scheduler that Keepalived knows' };
+}
+
+export type VirtualServer = NonNullable<ReturnType<typeof settleVirtualServer>>;
+
+/** What Keepalived makes of a virtual server's settings together; undefined where it drops it. */
+export function settleVirtualServer(given: GivenVirtualServer, log: ReadingLog) {
+  const { withoutMethod: _, family, ...same } = given;
+  const { directive, service } = given;
+  const ofGroup = service.kind === 'group' ? service.group.families : [];
+  if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family)) {
+    const problem = `its group ${service.group.name} has addresses of another family`;
+    return dropVirtualServer(directive, problem, log);
+  }
+  if (given.realServers.length === 0) return dropVirtualServer(directive, 'it has no real server', log);
+  /** Both for a group of both families; none where nothing tells. */
+  const families: readonly Family[] = family ? [family] : ofGroup;
+  const settling = new Settling(given, log);
+  const realServers = settling.withoutTwins();
+  const forwarding = given.forwarding ?? settling.missingMethod(realServers);
+  const protocol = settling.protocol();
+  const quorum = settling.quorum(realServers);
+  return {
+    ...same,
+    families,
+    /** Undefined for a firewall mark, which holds for every protocol. */
+    protocol,
+    scheduler: settling.scheduler(),
+    onePacket: settling.onePacket(protocol),
+    /** What servers without a method of their own have; undefined where all have their own. */
+    forwarding,
+    persistenceTimeoutS: settling.persistence(),
+    haSuspend: settling.haSuspend(),
+    quorum,
+    hysteresis: settling.hysteresis(quorum),
+    sorryServer: settling.sorryServer(forwarding ?? forwardingDefault, realServers),
+    realServers: realServers.map((server) => ({ ...server, port: settling.port(server, server.directive) })),
+  };
+}
+
+/** Says of each change what it is and where. */
+class Settling {
+  private readonly given: GivenVirtualServer;
+  private readonly log: ReadingLog;
+  private readonly isAddressed: boolean;
+
+  constructor(given: GivenVirtualServer, log: ReadingLog) {
+    const { service } = given;
+    this.given = given;
+    this.log = log;
+    this.isAddressed =
+      service.kind === 'group' ? service.group.ranges.length > 0 : service.kind === 'address';
+  }
+
+  protocol(): Protocol | undefined {
+    const { value, from } = this.given.protocol;
+    if (this.isAddressed) return value ?? this.missing('protocol', 'UDP', 'add: protocol TCP', 'UDP');
+    const fate = 'A firewall mark matches every protocol.';
+    if (from) this.changed(from, 'protocol has no effect with a firewall mark', 'delete the line', fate);
+    return undefined;
+  }
+
+  scheduler(): string {
+    const { value, from } = this.given.scheduler;
+    return from
+      ? value
+      : this.missing('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant', value);
+  }
+
+  onePacket(protocol: Protocol | undefined): boolean {
+    const { onePacket } = this.given;
+    if (!onePacket || !this.isAddressed || protocol === 'UDP') return onePacket !== undefined;
+    const fate = 'One-packet scheduling is for UDP.';
+    this.changed(onePacket, 'ops has no effect without UDP', 'delete the line', fate);
+    return false;
+  }
+
+  persistence(): number {
+    const { service, persistenceTimeoutS } = this.given;
+    const ports =
+      service.kind === 'group' ? service.group.ranges : service.kind === 'address' ? [service] : [];
+    if (persistenceTimeoutS > 0 || ports.every(({ port }) => port > 0)) return persistenceTimeoutS;
+    const value = `${persistenceDefaultS}, since it has no port`;
+    return this.missing('persistence_timeout', value, 'give it a port', persistenceDefaultS);
+  }
+
+  haSuspend(): boolean {
+    const { service, haSuspend } = this.given;
+    const hasMark =
+      (service.kind === 'fwmark' && service.mark > 0) ||
+      (service.kind === 'group' && service.group.marks.length > 0);
+    if (!haSuspend || !hasMark) return haSuspend !== undefined;
+    const fate = 'A firewall mark has no address to look for.';
+    this.changed(haSuspend, 'ha_suspend has no effect with a firewall mark', 'delete the line', fate);
+    return false;
+  }
+
+  /** Of servers with the same address and port the first stays. */
+  withoutTwins(): RealServer[] {
+    const seen = new Map<string, RealServer>();
+    for (const server of this.given.realServers) {
+      const key = `${addressKey(server.address)} ${server.port}`;
+      const twin = seen.get(key);
+      if (!twin) seen.set(key, server);
+      else
+        this.log.say(server.directive, keepalivedFindings.serverSkipped, {
+          fate: 'The same real server is already listed.',
+          summary: `this real_server is ignored: ${server.address.text} ${server.port} is already listed`,
+          detail: 'Keepalived reports it and removes the second one, with its checkers.',
+          notes: [{ text: 'the first one is here', at: twin.directive.directive.span }],
+          help: 'correct its address or port, or delete it',
+        });
+    }
+    return [...seen.values()];
+  }
+
+  /** Undefined where each server that stays has a method that could be its own. */
+  missingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
+    const { withoutMethod, sorryServer } = this.given;
+    const isNeeded = realServers.some((server) => withoutMethod.has(server));
+    if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
+    return this.missing(
+      'lb_kind',
+      'NAT',
+      'add: lb_kind NAT, or the method that was meant',
+      forwardingDefault,
+    );
+  }
+
+  /** One that is also a real server is inhibited as that one is. */
+  sorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
+    const { sorryServer: given } = this.given;
+    if (!given) return undefined;
+    const { port, from } = given;
+    const sorry = { ...given, forwarding: given.forwarding ?? forwarding };
+    const { inhibitOnFailure = sorry.inhibitOnFailure } =
+      realServers.find(
+        (real) => port === real.port && addressKey(real.address) === addressKey(sorry.address),
+      ) ?? {};
+    if (inhibitOnFailure !== sorry.inhibitOnFailure)
+      this.changed(
+        from,
+        `the sorry server is also a real server: ${inhibitOnFailure ? 'it is inhibited' : 'it is not inhibited'}, like that one`,
+        'give both the same setting',
+      );
+    return { ...sorry, inhibitOnFailure, port: this.port(sorry, from) };
+  }
+
+  quorum(realServers: readonly RealServer[]): number {
+    const { value, from = this.given.directive } = this.given.quorum;
+    const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
+    if (value <= sum) return value;
+    const summary = `quorum ${value} is higher than the sum of the weights: Keepalived uses ${sum}`;
+    this.changed(from, summary, 'give a quorum that the real servers can reach');
+    return sum;
+  }
+
+  /** Below the quorum. A quorum of 0 leaves nothing below it: Keepalived's unsigned number wraps. */
+  hysteresis(quorum: number): number {
+    const { value: given, from } = this.given.hysteresis;
+    if (given < quorum) return given;
+    const value = (quorum - 1) >>> 0;
+    const summary = `hysteresis ${given} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
+    if (from) this.changed(from, summary, 'give a hysteresis below the quorum');
+    return value;
+  }
+
+  /**
+   * Without NAT a packet keeps its port: Keepalived gives such a server the port of the service, or none where a firewall
+   * mark is the service. A group's many ports it leaves alone.
+   */
+  port(
+    { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
+    line: BoundDirective,
+  ): number {
+    const { service } = this.given;
+    if (service.kind === 'group') return port;
+    const common = service.kind === 'address' ? service.port : 0;
+    const isReal = line.directive.words[0].value === 'real_server';
+    if (forwarding.method === 'NAT') return isReal && port === 0 ? common : port;
+    if (port !== common && port !== 0) {
+      this.log.say(line, keepalivedFindings.serverChanged, {
+        summary: `port ${port} of ${address.text} is ${common === 0 ? 'cleared' : `reset to ${common}`}`,
+        detail: `With ${forwarding.method} packets keep their port. Keepalived reports it and uses that of the virtual server.`,
+        help: 'give it the port of the virtual server, or use NAT',
+      });
+    }
+    return common;
+  }
+
+  private changed(from: BoundDirective, summary: string, help: string, fate?: string): void {
+    const detail = 'Keepalived reports it and continues.';
+    this.log.say(from, keepalivedFindings.serverChanged, { summary, detail, help, ...(fate && { fate }) });
+  }
+
+  /** Gives back the value that Keepalived takes. */
+  private missing<T>(keyword: string, shown: string, help: string, value: T): T {
+    const { service, directive } = this.given;
+    const name =
+      service.kind === 'group'
+        ? `group ${service.group.name}`
+        : service.kind === 'fwmark'
+          ? `fwmark ${service.mark}`
+          : `${service.address.text} ${service.port}`;
+    this.log.say(directive, keepalivedFindings.serverDefault, {
+      summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${shown}`,
+      detail: 'It logs this.',
+      help,
+    });
+    return value;
+  }
 }

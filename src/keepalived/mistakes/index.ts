@@ -2,17 +2,10 @@ import type { ConfigurationAst } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, findingsPerStage, report } from '../../../grammar/source/diagnostic.ts';
 import type { Release } from '../../../grammar/source/release.ts';
 import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
-import { addressMistakes } from './addresses.ts';
 import { mistakeFindings } from './findings.ts';
-import { foreignSigns } from './foreign-signs.ts';
-import { instanceMistakes } from './instance-lines.ts';
-import { mergeConflicts } from './merge-conflicts.ts';
-import { passwordMistakes } from './passwords.ts';
-import { scriptAccount } from './script-account.ts';
-import { scriptMistakes } from './scripts.ts';
-import { secondNodes } from './second-node.ts';
-import { trackingMistakes } from './tracking.ts';
-import { untrackedScripts } from './untracked.ts';
+import { foreignSigns, mergeConflicts } from './foreign-text.ts';
+import { addressMistakes, instanceMistakes, passwordMistakes, secondNodes } from './instances.ts';
+import { scriptAccount, scriptMistakes, trackingMistakes, untrackedScripts } from './scripts.ts';
 
 /**
  * Typical mistakes, each reported with what Keepalived does and what was probably intended. `written` still has the

@@ -1,9 +1,19 @@
+import { similarWord } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
-import { shellPart } from '../tracking/needs-shell.ts';
-import { isNoProgram, openedPath, readScriptCall } from '../tracking/script-string.ts';
-import { type BoundDirective, walkBound } from '../words/bound-directive.ts';
-import { sourceText } from '../words/word-text.ts';
+import { keepalivedFindings } from '../findings.ts';
+import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
+import { serverScripts } from '../tracking/keepalived-calls.ts';
+import { isNoProgram, openedPath, readScriptCall, shellPart } from '../tracking/vrrp-script.ts';
+import {
+  argumentOf,
+  argumentSpan,
+  type BoundDirective,
+  childrenNamed,
+  indentOf,
+  sourceText,
+  walkBound,
+} from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
 /** Commands as people write them for a shell, and what Keepalived says of all scripts together. */
@@ -70,5 +80,214 @@ function scriptSecurity(
     isMinor: true,
     at: first.directive.span,
     help: 'make sure that only root can write to the scripts and their directories; they run as before, many of them as root',
+  });
+}
+
+interface Called {
+  readonly user?: ScriptUser | undefined;
+  readonly from: BoundDirective;
+}
+
+/** Script security without script_user: all scripts depend on an account that no package makes. One message for the file. */
+export function scriptAccount(
+  configuration: NodeConfiguration,
+  idle: ReadonlySet<BoundDirective>,
+): Diagnostic | [] {
+  const { scriptUser } = configuration.globals;
+  if (scriptUser?.from?.directive.words[0].value !== 'enable_script_security') return [];
+  const { user: account } = scriptUser.value;
+  const without = (scripts: readonly Called[]) =>
+    scripts.filter(({ user, from }) => user?.user === account && !idle.has(from));
+  const moving = without(vrrpScripts(configuration));
+  const scripts = [...moving, ...without(checkerScripts(configuration))];
+  const [first] = scripts;
+  if (!first) return [];
+  const after =
+    moving.length > 0
+      ? 'After the migration each that is still a script runs as this account too, and then migrate.sh changes nothing while a node lacks it.'
+      : 'After the migration the checkers do the same.';
+  return report(keepalivedFindings.notRunToday, {
+    summary: `Keepalived runs ${scripts.length === 1 ? 'this script' : `${scripts.length} scripts`} only if the account ${account} exists`,
+    detail: `enable_script_security is set, and no user is named. Without the account Keepalived drops such scripts: a check does not count, and a notify script does not run.`,
+    after,
+    at: (childrenNamed(first.from, 'script', 'misc_path')[0] ?? first.from).directive.span,
+    help: `\`id ${account}\` on each node shows whether they have ever run; if not, name a user in script_user to let them run from now on, or delete them`,
+  });
+}
+
+function vrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): Called[] {
+  const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
+  const ofAll = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
+  return [
+    ...scripts.map(({ user, directive }) => ({ user, from: directive })),
+    ...[...instances, ...syncGroups].flatMap(({ notifyScripts }) => notifyScripts),
+    ...ofAll.flatMap((script) => script ?? []),
+  ];
+}
+
+function checkerScripts({ virtualServers }: NodeConfiguration): Called[] {
+  const checks = virtualServers.flatMap(({ realServers }) => realServers.flatMap(({ checkers }) => checkers));
+  return [
+    ...virtualServers.flatMap(serverScripts),
+    ...checks.flatMap((check) =>
+      check.kind === 'MISC_CHECK' ? { user: check.user, from: check.directive } : [],
+    ),
+  ];
+}
+
+/** Blocks that list names, and the root blocks that define them. */
+const definers: Readonly<Record<string, readonly string[]>> = {
+  track_script: ['vrrp_script'],
+  track_file: ['vrrp_track_file', 'track_file'],
+  track_process: ['vrrp_track_process'],
+  track_bfd: ['bfd_instance'],
+};
+
+/** A text with more names than this that nothing defines is no keepalived.conf: what each may have meant is not looked for. */
+const worthSuggesting = 200;
+
+/** Entries of track blocks whose name is defined further down, or not at all while a similar one is. */
+export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
+  const known = new Map(
+    Object.values(definers).map((keywords) => [keywords, definedNames(blocks, keywords)]),
+  );
+  const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
+  let undefinedNames = 0;
+  return blocks.flatMap((block, index) => {
+    if (block.verdict || !/^vrrp_(?:instance|sync_group)$/.test(block.keywords[0] ?? '')) return [];
+    return block.children.flatMap((list) => {
+      const keywords = definers[list.directive.words[0].value];
+      if (!keywords || list.verdict) return [];
+      const definitions = known.get(keywords) ?? new Map<string, Definition>();
+      const keyword = keywords[0] ?? '';
+      return list.children.flatMap((entry) => {
+        const name = entry.directive.words[0].value;
+        const definition = definitions.get(name);
+        // Signs have a message of their own.
+        if (/[,;]/.test(name) || (definition && definition.index < index)) return [];
+        const suggests = definition !== undefined || ++undefinedNames <= worthSuggesting;
+        return suggests ? entryMistake(entry, { keyword, definitions, spoilt }) : [];
+      });
+    });
+  });
+}
+
+interface Definition {
+  readonly block: BoundDirective;
+  /** Its place among the blocks. */
+  readonly index: number;
+}
+
+/** The first definition of each name. */
+function definedNames(blocks: readonly BoundDirective[], keywords: readonly string[]) {
+  const found = blocks.flatMap((block, index): [string, Definition][] => {
+    const defines = !block.verdict && keywords.includes(block.keywords[0] ?? '');
+    return defines ? [[argumentOf(block), { block, index }]] : [];
+  });
+  return new Map(found.reverse());
+}
+
+interface Known {
+  readonly keyword: string;
+  readonly definitions: ReadonlyMap<string, Definition>;
+  /** Blocks whose keyword Keepalived does not know. */
+  readonly spoilt: readonly BoundDirective[];
+}
+
+function entryMistake(entry: BoundDirective, { keyword, definitions, spoilt }: Known): Diagnostic | [] {
+  const [word] = entry.directive.words;
+  const name = word.value;
+  const later = definitions.get(name)?.block;
+  if (later) {
+    const { value: definer } = later.directive.words[0];
+    return report(mistakeFindings.trackedTooEarly, {
+      summary: `${name} is tracked before it is defined`,
+      detail:
+        'Keepalived looks the name up while it reads and ignores the entry: the instance runs without this check.',
+      at: word.span,
+      notes: [{ text: `${definer} ${name} is defined here, further down`, at: later.directive.span }],
+      help: `move ${definer} ${name} above the instance`,
+    });
+  }
+  const meantBlock = spoilt.find(
+    (block) => argumentOf(block) === name && similarWord(block.keywords[0] ?? '', [keyword]) !== undefined,
+  );
+  if (meantBlock) {
+    return report(mistakeFindings.trackedNameMisspelt, {
+      summary: `${name} is not defined: the keyword of its block is misspelt`,
+      detail: 'Keepalived ignores the entry: the instance runs without this check.',
+      at: word.span,
+      notes: [{ text: `this was meant to be ${keyword}`, at: meantBlock.directive.words[0].span }],
+      help: 'correct the keyword there',
+    });
+  }
+  const near = similarWord(name, [...definitions.keys()]);
+  const meant = near === undefined ? undefined : definitions.get(near)?.block;
+  if (near === undefined || !meant) return [];
+  const { value: definer } = meant.directive.words[0];
+  return report(mistakeFindings.trackedNameMisspelt, {
+    summary: `${name} is not defined; did you mean '${near}'?`,
+    detail: 'Keepalived ignores the entry: the instance runs without this check.',
+    at: word.span,
+    notes: [{ text: `${definer} ${near} is defined here`, at: argumentSpan(meant) }],
+    help: `correct the name, or define ${definer} ${name} above the instance`,
+    suggestion: { at: word.span, text: sourceText(word) && near },
+  });
+}
+
+type Configuration = Pick<NodeConfiguration, 'directives' | 'scripts' | 'instances' | 'lacksFiles'>;
+
+/** The checks that no entry names, not even a misspelt one. None where a missing file may have the entry. */
+export function untrackedScripts({
+  directives,
+  scripts,
+  instances,
+  lacksFiles,
+}: Configuration): VrrpScript[] {
+  if (instances.length === 0 || lacksFiles) return [];
+  const lists = [...walkBound(directives)].filter(({ keywords }) => keywords.at(-1) === 'track_script');
+  const entries = new Set(
+    lists.flatMap(({ directive }) => directive.words.map(({ value }) => value.replace(/[,;]$/, ''))),
+  );
+  const names = scripts.map(({ name }) => name);
+  const meant = new Set(
+    [...entries].flatMap((entry) => (names.includes(entry) ? entry : (similarWord(entry, names) ?? []))),
+  );
+  return scripts.filter(({ name }) => !meant.has(name));
+}
+
+/** Checks that never run, except those that another node tracks: of these the comparison of the nodes tells. */
+export function neverTracked(configurations: readonly Configuration[]): Diagnostic[] {
+  const tracked = new Set(
+    configurations.flatMap(({ instances }) =>
+      instances.flatMap(({ trackScripts }) => trackScripts.map(({ name }) => name)),
+    ),
+  );
+  return configurations.flatMap((configuration) =>
+    untrackedScripts(configuration)
+      .filter(({ name }) => !tracked.has(name))
+      .map((script) => untracked(script, configuration)),
+  );
+}
+
+function untracked({ name, directive }: VrrpScript, { instances, directives }: Configuration): Diagnostic {
+  const [instance, ...others] = instances;
+  const owner = instance?.directive;
+  const [close, child] = [owner?.directive.block?.close, owner?.children[0]?.directive.span];
+  const isDefinedBefore = owner !== undefined && directives.indexOf(directive) < directives.indexOf(owner);
+  const isCertain = others.length === 0 && isDefinedBefore && close && child && child.line < close.line;
+  const indent = child ? indentOf(child) : '';
+  const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
+  return report(mistakeFindings.neverTracked, {
+    summary: `vrrp_script ${name} never runs: no instance tracks it`,
+    detail: `Keepalived logs at its start that it is not used. Whatever it would find, the addresses stay.`,
+    at: argumentSpan(directive),
+    help: `add track_script { ${name} } to ${others.length > 0 ? 'the instances that depend on it' : `vrrp_instance ${instance?.name}`}, or delete the vrrp_script`,
+    suggestion: isCertain
+      ? {
+          at: { ...close, endLine: close.line, endColumn: close.column },
+          text: `${lines.slice(close.column - 1)}${indentOf(close)}`,
+        }
+      : undefined,
   });
 }

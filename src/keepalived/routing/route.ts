@@ -1,26 +1,341 @@
-import { routeTypes } from '../../../grammar/directives/entries.ts';
+import { entryShapes, findToken, routeTypes } from '../../../grammar/directives/entries.ts';
+import { entryIn } from '../../../grammar/source/grouped.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import { entryIn } from '../../../grammar/source/table-entry.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { readStrictWhole } from '../words/values.ts';
+import { type Family, type IpAddress, type Network, ofFamily, parseIpAddress } from '../words/ip-address.ts';
 import {
-  type EntryContext,
-  optionIn,
-  reportTrackGroup,
-  settleTracking,
-  takeAddress,
-  takeFamily,
-  takeInterface,
-  takeNetwork,
-  takeRealms,
-} from './entry-options.ts';
-import { type Network, ofFamily } from './network.ts';
-import { takeEncapsulation, takeNexthops } from './nexthops.ts';
-import { takeMetric } from './route-metrics.ts';
-import type { Route } from './routing-configuration.ts';
-import { parseCNumber, routingNames, takeNamed } from './routing-names.ts';
+  canBeInterface,
+  type ReadingLog,
+  readStrictDecimal,
+  readStrictWhole,
+  reportImpossibleInterface,
+} from '../words/reading-log.ts';
+import {
+  type Encapsulation,
+  type NamedNumber,
+  type Nexthop,
+  parseCNumber,
+  type Route,
+  type RouteMetrics,
+  type RulePreferences,
+  readRealms,
+  routingNames,
+  takeNamed,
+} from './routing-configuration.ts';
+
+// First what routes and rules have in common (rule.ts uses it too), then nexthops, metrics and the route itself.
+
+/** The reader of an option under any of its spellings, of which the first one is in the table. */
+export function optionIn<Reader>(
+  options: Readonly<Record<string, Reader>>,
+  kind: 'route' | 'rule',
+  word: string,
+): Reader | undefined {
+  return entryIn(options, findToken(entryShapes[kind], word)?.words[0] ?? word);
+}
+
+/** The protocol number by which Keepalived knows its own routes and rules. */
+export const ownProtocol = 18;
+
+export interface EntryContext {
+  readonly log: ReadingLog;
+  readonly preferences: RulePreferences;
+  /** Only a static entry may name one. */
+  readonly trackGroups?: readonly string[];
+}
+
+/** Keepalived's readers lose the word after the family (measured with 2.2.7). */
+export function takeFamily(words: EntryWords, family: Family): undefined {
+  const { last } = words;
+  words.agreeOn(family);
+  const lost = words.peek();
+  words.skip();
+  if (lost === undefined) return;
+  words.log.warn(keepalivedFindings.lostWord, {
+    summary: `'${lost}' after ${last.value} is lost`,
+    detail: 'Keepalived skips one word after a family and continues after it.',
+    at: last.span,
+    help: `remove ${last.value}: the addresses show the family`,
+  });
+}
+
+export function takeRealms(words: EntryWords): readonly NamedNumber[] | undefined {
+  const realms = readRealms(words);
+  if (!realms) words.drop(`realms ${words.last.value} cannot be used`);
+  words.agreeOn('ipv4');
+  return realms;
+}
+
+/**
+ * A network after an option, whose name messages put before a word for everything. Such a word is of no family,
+ * which is another one than any that was decided before.
+ */
+export function takeNetwork(words: EntryWords, option: string, shown = ''): Network | 'default' | undefined {
+  const network = words.network(option);
+  if (network !== 'default') words.agreeOn(network?.family);
+  else if (words.family !== undefined)
+    words.drop(`${shown}${words.last.value} is after an address or a family: it must come first`);
+  return network;
+}
+
+function takeAddress(words: EntryWords, what: string): IpAddress | undefined {
+  const address = words.address(what);
+  words.agreeOn(address?.family);
+  return address;
+}
+
+export function takeInterface(words: EntryWords): string {
+  const name = words.take();
+  if (!words.hasFailed && !canBeInterface(name))
+    reportImpossibleInterface('dev', name, words.last.span, words.log);
+  return name;
+}
+
+export function reportTrackGroup(name: string, words: EntryWords): void {
+  if (words.hasFailed) return;
+  words.log.warn(keepalivedFindings.notTracked, {
+    summary: `track_group ${name}: no such group at this point`,
+    detail: 'Keepalived looks the name up while it reads and keeps the entry without the group.',
+    at: words.last.span,
+    help: `define track_group ${name} above the entry, or correct the name`,
+  });
+}
+
+/** A tracked entry has Keepalived's own protocol, and a group has an effect only with an interface. */
+export function settleTracking(
+  words: EntryWords,
+  kind: 'route' | 'rule',
+  { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
+  device: string | undefined,
+) {
+  if (tracked && protocol !== undefined && protocol !== ownProtocol)
+    words.doWithout(`protocol ${protocol}`, `a tracked ${kind} has ${ownProtocol}, keepalived's own`);
+  if (trackGroup !== undefined && device === undefined)
+    words.doWithout(`track_group ${trackGroup}`, `a ${kind} needs dev for it`);
+  return {
+    ...(tracked && { protocol: ownProtocol }),
+    trackGroup: device === undefined ? undefined : trackGroup,
+  };
+}
+
+/**
+ * What follows `nexthop`, to the end of the line. Keepalived keeps the route with the nexthops before the first one that it
+ * cannot use.
+ */
+function takeNexthops(words: EntryWords): Nexthop[] {
+  const nexthops: Nexthop[] = [];
+  let problem: string | undefined;
+  do {
+    const nexthop: Nexthop = { onLink: false };
+    while (problem === undefined && !words.isDone) {
+      const option = entryIn(nexthopOptions, words.peek() ?? '');
+      if (!option) break;
+      words.skip();
+      const read = option(words, nexthop);
+      if (typeof read === 'string') problem = read;
+      else Object.assign(nexthop, read);
+    }
+    if (problem === undefined) nexthops.push(nexthop);
+  } while (problem === undefined && words.takeIf('nexthop'));
+  if (problem === undefined && !words.isDone) problem = `'${words.peek()}' is not an option of a nexthop`;
+  if (problem !== undefined && !words.hasFailed) {
+    const kept = nexthops.length === 0 ? 'no nexthop' : `the first ${nexthops.length}`;
+    words.doWithout('what follows in the line', `${problem}; the route has ${kept}`);
+  }
+  return nexthops;
+}
+
+/** Reads one option. A text is the reason why this nexthop and all that follow are lost. */
+type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Nexthop> | string;
+
+const mixed = 'it mixes IPv4 and IPv6';
+
+const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
+  via(words) {
+    const isIpv4 = words.takeIf('inet');
+    const named = isIpv4 ? 'ipv4' : words.takeIf('inet6') ? 'ipv6' : words.family;
+    if (words.family !== undefined && words.family !== named) return mixed;
+    words.family = named;
+    const text = words.take();
+    const gateway = parseIpAddress(text);
+    if (!gateway) return `${text} is not an address`;
+    if (named !== undefined && named !== gateway.family) return mixed;
+    words.family = gateway.family;
+    return { gateway };
+  },
+  dev: (words) => ({ device: takeInterface(words) }),
+  weight(words) {
+    const text = words.take();
+    const weight = readStrictWhole(text, 1, 256);
+    return weight === undefined ? `weight ${text} is not from 1 to 256` : { weight };
+  },
+  onlink: () => ({ onLink: true }),
+  encap: (words, { encapsulation }) => ({ encapsulation: takeEncapsulation(words) ?? encapsulation }),
+  realms(words) {
+    const realms = readRealms(words);
+    if (!realms) return `realms ${words.last.value} cannot be used`;
+    if (words.family === 'ipv6') return 'realms are for IPv4';
+    words.family = 'ipv4';
+    return { realms };
+  },
+  as: () => 'address translation is not supported',
+};
+
+type Tunnel = Extract<Encapsulation, { type: 'ip' | 'ip6' }>;
+
+/** What follows `encap`: a type, and its attributes up to the first word that is not one. */
+function takeEncapsulation(words: EntryWords): Encapsulation | undefined {
+  const type = words.peek();
+  words.skip();
+  if (type === 'ip' || type === 'ip6') return takeTunnel(type, words);
+  if (type === 'mpls') return { type, labels: takeLabels(words) };
+  if (type === 'ila') return { type, locator: takeLocator(words) };
+  // Without a type, and after one that it does not know, Keepalived continues with the route.
+  if (type === undefined) words.doWithout('encap', 'no type follows');
+  else words.doWithout(`encap ${type}`, 'not a type that Keepalived knows');
+  // The word after it is lost too (measured with 2.2.7).
+  words.skip();
+  return undefined;
+}
+
+/** Pairs of a name and a value. A value that cannot be used ends them: its name is then read as an option of the route. */
+function takeTunnel(type: Tunnel['type'], words: EntryWords): Tunnel {
+  const tunnel: Tunnel = { type };
+  let problem: string | undefined;
+  while (problem === undefined && words.left > 1) {
+    const read = entryIn(attributeReaders[type], words.take());
+    const pair = read?.(words);
+    if (pair && typeof pair !== 'string') Object.assign(tunnel, pair);
+    else {
+      problem = pair;
+      if (read) words.back();
+      words.back();
+      if (problem === undefined) break;
+    }
+  }
+  if (!tunnel.destination && tunnel.id === undefined) problem ??= 'neither dst nor id is given';
+  if (problem === undefined) return tunnel;
+  words.doWithout(`the addresses of encap ${type}`, problem);
+  return { ...tunnel, destination: undefined, source: undefined };
+}
+
+/** A text says why the value cannot be used. */
+type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
+
+const attributesOf = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
+  id: number('id', 2 ** 64),
+  dst: address('destination', family),
+  src: address('source', family),
+  [tos]: (words: EntryWords) => ({ tos: takeNamed(words, routingNames.tos) }),
+  [ttl]: number('ttl', 255, ttl),
+  flags: number('flags', 65_535),
+});
+const attributeReaders: Readonly<Record<Tunnel['type'], Readonly<Record<string, AttributeReader>>>> = {
+  ip: attributesOf('ipv4', 'tos', 'ttl'),
+  ip6: attributesOf('ipv6', 'tc', 'hoplimit'),
+};
+
+function number(field: 'id' | 'ttl' | 'flags', high: number, name: string = field): AttributeReader {
+  return (words) => {
+    const text = words.take();
+    const value = readStrictWhole(text, 0, high);
+    if (value === undefined) return `${name} ${text} is not a valid number`;
+    // Only 32 of the 64 bits of an id are used (measured with 2.2.7).
+    return { [field]: field === 'id' ? Number(BigInt.asUintN(32, BigInt(text.trim()))) : value };
+  };
+}
+
+function address(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
+  return (words) => {
+    const text = words.take();
+    const value = parseIpAddress(text);
+    return value?.family === family ? { [field]: value } : `${text} is not an ${family} address`;
+  };
+}
+
+/** Up to two labels, as 2.2.7 has room for. */
+function takeLabels(words: EntryWords): number[] {
+  const text = words.peek();
+  words.skip();
+  const labels = (text ?? '').split('/').flatMap((label) => {
+    const number = /^[\s-]/.test(label) ? undefined : parseCNumber(label);
+    return number !== undefined && number <= 0xfffff ? number : [];
+  });
+  if (text !== undefined && labels.length <= 2 && labels.length === text.split('/').length) return labels;
+  words.doWithout('the labels of encap mpls', `${text ?? 'nothing'} is not a list of labels`);
+  return [];
+}
+
+/** Four hexadecimal groups. */
+function takeLocator(words: EntryWords): string | undefined {
+  const text = words.peek();
+  words.skip();
+  if (text !== undefined && /^\s*(?:[0-9a-fA-F]{1,4}:){3}[0-9a-fA-F]{1,4}$/.test(text)) return text;
+  return words.doWithout('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
+}
+
+/** Names of metrics that are a plain number, and how large it may be. */
+const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
+  hoplimit: ['hoplimit', 255],
+  window: ['window', 4_294_967_295],
+  initcwnd: ['initcwnd', 4_294_967_295],
+  initrwnd: ['initrwnd', 4_294_967_295],
+  quickack: ['quickack', 1],
+  fastopen_no_cookie: ['fastopenNoCookie', 1],
+};
+
+/** Names of metrics that are a time, and the kernel's units in a millisecond. */
+const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
+  rtt: ['rtt', 8],
+  rttvar: ['rttvar', 4],
+  rto_min: ['rtoMin', 1],
+};
+
+const lockable = ['mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl', ...Object.keys(times)];
+
+/** Reads what follows a metric's name. False where it is no metric. */
+function takeMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
+  const [number, time] = [entryIn(numbers, name), entryIn(times, name)];
+  const set = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
+  if (number) set(number[0], words.whole(name, number[1]));
+  else if (name === 'features') {
+    const text = words.take();
+    if (text === 'ecn') set('ecn', true);
+    else words.doWithout(`features ${text}`, 'only ecn is supported');
+  } else if (lockable.includes(name)) {
+    const locked = words.takeIf('lock');
+    if (time) {
+      const text = words.take();
+      const value = readRoundTripMs(text, time[1]);
+      if (value === undefined) words.drop(`${name} ${text} is not a time`);
+      set(time[0], { value, locked });
+    } else set(name, { value: name === 'congctl' ? words.take() : words.whole(name), locked });
+  } else return false;
+  return true;
+}
+
+const lowMs = 200;
+const highMs = 120_000;
+
+/**
+ * A time of a route: `300ms`, `1.5s`, or a bare number in the kernel's units, of which `unitsPerMs` make a millisecond. What
+ * is outside 0.2 to 120 seconds is taken as the nearest inside, but no number may be larger than 120000 ms. In milliseconds.
+ */
+export function readRoundTripMs(text: string, unitsPerMs: number): number | undefined {
+  const unit = text.search(/[sS]/);
+  const isRaw = unit < 0;
+  if (!isRaw && !/^(?:s|sec|secs)$/i.test(text.slice(unit))) return undefined;
+  const isMs = !isRaw && /m$/i.test(text.slice(0, unit));
+  const digits = isRaw ? text : text.slice(0, isMs ? unit - 1 : unit);
+  if ((digits === '' && !isRaw) || /[eE]/.test(digits)) return undefined;
+  const isSeconds = !isRaw && !isMs;
+  const high = highMs * unitsPerMs;
+  const value = readStrictDecimal(digits, isSeconds ? 3 : 0, 0, isSeconds ? high / 1000 : high);
+  if (value === undefined) return undefined;
+  return Math.min(highMs, Math.max(lowMs, isRaw ? value / unitsPerMs : isSeconds ? value * 1000 : value));
+}
 
 /** A route while it is read. */
 interface Draft extends Omit<Route, 'family' | 'destination' | 'from'> {
@@ -29,12 +344,12 @@ interface Draft extends Omit<Route, 'family' | 'destination' | 'from'> {
 }
 
 /** Reads what follows the name of an option, and tells what it makes of the route. */
-type OptionReader = (words: EntryWords, route: Draft, name: string) => Partial<Draft> | undefined;
+type RouteOptionReader = (words: EntryWords, route: Draft, name: string) => Partial<Draft> | undefined;
 
 const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
 
 /** All options of a route but its metrics and those that decide how the rest of the line is read. */
-const options: Readonly<Record<string, OptionReader>> = {
+const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet: (words) => takeFamily(words, 'ipv4'),
   inet6: (words) => takeFamily(words, 'ipv6'),
   src: (words) => ({ preferredSource: takeAddress(words, 'src') }),
@@ -109,7 +424,7 @@ export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryCont
   const route: Draft = { type: 'unicast', placement: 'prepend', table: 254, tracked, ...nothing };
   while (!words.isDone) {
     const word = words.take();
-    const option = optionIn(options, 'route', word);
+    const option = optionIn(routeOptions, 'route', word);
     if (option) Object.assign(route, option(words, route, word));
     else if (word === 'track_group' && trackGroups) {
       const name = words.take();

@@ -1,23 +1,29 @@
-import { cut } from '../../../grammar/directives/keywords.ts';
+import { cut } from '../../../grammar/directives/spec.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { readStrictWhole } from '../words/values.ts';
+import { type Network, ofFamily } from '../words/ip-address.ts';
+import { readStrictWhole } from '../words/reading-log.ts';
 import {
   type EntryContext,
   optionIn,
   reportTrackGroup,
+  routeType,
   settleTracking,
   takeFamily,
   takeInterface,
   takeNetwork,
   takeRealms,
-} from './entry-options.ts';
-import { type Network, ofFamily } from './network.ts';
-import { routeType } from './route.ts';
-import type { NumberRange, RoutingRule, RuleAction } from './routing-configuration.ts';
-import { parseCNumber, routingNames, takeNamed } from './routing-names.ts';
+} from './route.ts';
+import {
+  type NumberRange,
+  parseCNumber,
+  type RoutingRule,
+  type RuleAction,
+  routingNames,
+  takeNamed,
+} from './routing-configuration.ts';
 
 /** A rule while it is read. */
 type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'preference' | 'from'>> &

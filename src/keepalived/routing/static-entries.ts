@@ -1,8 +1,7 @@
 import { keepalivedFindings } from '../findings.ts';
 import { readVirtualAddress, type VirtualAddress } from '../instances/virtual-address.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
-import type { EntryContext } from './entry-options.ts';
-import { readRoute } from './route.ts';
+import { type EntryContext, readRoute } from './route.ts';
 import type { Route, RoutingRule } from './routing-configuration.ts';
 import { readRule } from './rule.ts';
 

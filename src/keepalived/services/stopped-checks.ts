@@ -9,10 +9,17 @@ import type {
   VrrpInstance,
   VrrpScript,
 } from '../node-configuration.ts';
-import type { ReadScript } from '../tracking/acting-scripts.ts';
+import type { ReadScript } from '../tracking/keepalived-calls.ts';
 import { commandsRun } from './commands-run.ts';
-import { knownServers, namesOf, unitOfProcess, unitsOfAgent } from './server-names.ts';
-import { foundIn, idiomOf, serviceCallsOf } from './service-idioms.ts';
+import {
+  foundIn,
+  idiomOf,
+  knownServers,
+  namesOf,
+  serviceCallsOf,
+  unitOfProcess,
+  unitsOfAgent,
+} from './service-idioms.ts';
 
 /** States without the addresses. */
 const standing = ['backup', 'fault', 'stop'] as const;

@@ -1,13 +1,17 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
 import { type TrackKeyword, trackWeights } from '../../../grammar/directives/entries.ts';
+import type { Span } from '../../../grammar/source/diagnostic.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import type { Span } from '../../../grammar/source/span.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { type BlockContent, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
-import { type ReadingLog, usedValue } from '../words/reading-log.ts';
-import { readLeadingWhole } from '../words/values.ts';
-import { indentOf, stretch } from '../words/word-text.ts';
-import type { Definitions } from './definitions.ts';
+import {
+  type BlockContent,
+  type BoundDirective,
+  entriesOf,
+  indentOf,
+  stretch,
+} from '../words/bound-directive.ts';
+import { type ReadingLog, readLeadingWhole, usedValue } from '../words/reading-log.ts';
+import type { Definitions } from './tracked-objects.ts';
 
 /** An entry of a track_* block. */
 export interface TrackEntry {

@@ -1,8 +1,22 @@
+import { rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
+import type { GlobalDefinitions } from '../global-settings.ts';
+import { nameOf } from '../words/bind.ts';
 import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { dropOption } from '../words/entry-messages.ts';
-import { type Reading, type ReadingLog, usedValue } from '../words/reading-log.ts';
-import { readLeadingWhole, readLenientWhole, readSecondsMs, readStrictWhole } from '../words/values.ts';
+import { dropOption } from '../words/entry-words.ts';
+import { addressKey, type IpAddress, parseBareAddress } from '../words/ip-address.ts';
+import {
+  allowed,
+  type Reading,
+  type ReadingLog,
+  readLeadingWhole,
+  readLenientWhole,
+  readSecondsMs,
+  readStrictDecimal,
+  readStrictWhole,
+  usedValue,
+} from '../words/reading-log.ts';
+import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 
 /** A track_file block: an integer in a file, which is added to the priority. */
 export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
@@ -10,7 +24,7 @@ export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
 export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
 
 /** Undefined where Keepalived removes the block: it names no file. */
-export function readTrackFile(block: BoundDirective, log: ReadingLog) {
+function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const lines = childrenNamed(block, 'file').filter(({ directive }) => directive.words.length > 1);
   const path = log.first({ children: lines }, 'file', (line) => ({ value: argumentOf(line) }));
@@ -48,7 +62,7 @@ function readInitial(block: BoundDirective, log: ReadingLog) {
 }
 
 /** Undefined where Keepalived removes the block: it names no process. */
-export function readTrackProcess(block: BoundDirective, log: ReadingLog) {
+function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const argv = log.first(block, 'process', (line) => ({ value: argumentsOf(line) }));
   if (!argv) return remove(block, `vrrp_track_process ${name}`, 'it names no process', log);
@@ -130,7 +144,7 @@ const weightRules = {
 } as const;
 
 /** Reads `weight N [reverse]`. */
-export function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
+function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
   let reverse = false;
@@ -160,4 +174,164 @@ export function readDefinitionWeight(block: BoundDirective, kind: keyof typeof w
     used = line;
   }
   return { weight, reverse };
+}
+
+/** A bfd_instance block. */
+export type BfdInstance = NonNullable<ReturnType<typeof readBfdInstance>>;
+export type BfdSession = NonNullable<ReturnType<typeof readSession>>;
+
+const maxNameLength = 31;
+
+/**
+ * Reads a bfd_instance block. The VRRP process looks at its name and weight alone, the BFD process at the session: the one
+ * may have a use for the block without the other. Undefined where neither has.
+ */
+function readBfdInstance(
+  block: BoundDirective,
+  earlier: readonly { readonly name: string; readonly session: Ends | undefined }[],
+  log: ReadingLog,
+) {
+  const name = argumentOf(block);
+  let problem: string | undefined;
+  if (name.length > maxNameLength) problem = `its name is longer than ${maxNameLength} characters`;
+  else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
+  if (problem !== undefined) return disable(block, problem, log, `Keepalived skips the block: ${problem}.`);
+  const [vrrp, checker] = [log.flag(block, 'vrrp'), log.flag(block, 'checker')];
+  return {
+    name,
+    directive: block,
+    // What a track_bfd entry without a weight of its own has.
+    ...readDefinitionWeight(block, 'bfd_instance', log),
+    /** Which processes are notified of the session. */
+    informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
+    /** Undefined where the BFD process has no use for the block: then the session is never up. */
+    session: readSession(
+      block,
+      earlier.flatMap(({ session }) => session ?? []),
+      log,
+    ),
+  };
+}
+
+function disable(block: BoundDirective, reason: string, log: ReadingLog, fate?: string): undefined {
+  log.say(block, keepalivedFindings.definitionRemoved, {
+    ...(fate !== undefined && { fate }),
+    summary: `bfd_instance ${argumentOf(block)} is disabled: ${reason}`,
+    detail: 'Keepalived opens no session: for entries that track it, it is always down.',
+    help: 'correct the block, or delete it together with the entries that name it',
+  });
+}
+
+interface Ends {
+  readonly neighbor: IpAddress;
+  readonly source: IpAddress | undefined;
+}
+
+function readSession(block: BoundDirective, earlier: readonly Ends[], log: ReadingLog) {
+  const lines = childrenNamed(block, 'neighbor_ip', 'neighbour_ip');
+  const malformed = lines.find((line) => !parseBareAddress(argumentOf(line)));
+  if (malformed) return disable(block, `${argumentOf(malformed)} is not an address`, log);
+  const neighbor = parseBareAddress(argumentOf(lines.at(-1) ?? block));
+  if (lines.length === 0 || !neighbor) return disable(block, 'it has no neighbor_ip', log);
+  const source = log.last<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
+    const value = parseBareAddress(argumentOf(line));
+    return value ? { value } : { problem: 'not an address' };
+  }).value;
+  if (source && source.family !== neighbor.family)
+    return disable(block, 'source_ip and neighbor_ip are of different families', log);
+  const key = (ends: Ends) => `${addressKey(ends.neighbor)} ${ends.source ? addressKey(ends.source) : ''}`;
+  if (earlier.some((ends) => key(ends) === key({ neighbor, source })))
+    return disable(block, 'another session has its addresses', log);
+  const ttl = log.last(block, ['ttl', 'hoplimit'], neighbor.family === 'ipv4' ? 255 : 64, readNumber).value;
+  // More hops than the packet lives for are as many as it lives for; -1 is 255 to Keepalived (measured with 2.2.7).
+  const maxHops = log.last(block, 'max_hops', 0, readNumber).value;
+  return {
+    neighbor,
+    source,
+    minRxMs: log.last(block, 'min_rx', 10, readMilliseconds).value,
+    minTxMs: log.last(block, 'min_tx', 10, readMilliseconds).value,
+    idleTxMs: log.last(block, 'idle_tx', 1000, readMilliseconds).value,
+    multiplier: log.last(block, 'multiplier', 5, readNumber).value,
+    ttl,
+    maxHops: maxHops < 0 || maxHops > ttl ? ttl : maxHops,
+    passive: log.flag(block, 'passive') !== undefined,
+  };
+}
+
+function readNumber(line: BoundDirective): Reading<number> {
+  const [low, high] = allowed(line);
+  const text = argumentOf(line);
+  const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictWhole(text, Math.max(0, low), high);
+  return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
+}
+
+/** With up to three places. */
+function readMilliseconds(line: BoundDirective): Reading<number> {
+  const [low, high] = allowed(line);
+  const value = readStrictDecimal(argumentOf(line), 3, low, high);
+  return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
+}
+
+/** What instances and groups may track by name. Filled in the order of the text: what is tracked must be defined before. */
+export class Definitions {
+  readonly scripts = new Map<string, VrrpScript>();
+  readonly trackFiles = new Map<string, TrackedFile>();
+  readonly trackProcesses = new Map<string, TrackedProcess>();
+  readonly bfdInstances: BfdInstance[] = [];
+  /** Of a bfd_instance that informs only the checker the VRRP process knows nothing. */
+  readonly vrrpBfds = new Map<string, BfdInstance>();
+  /** Names whose block has a keyword that this release calls otherwise: its message is about their entries too. */
+  readonly misnamed: ReadonlySet<string>;
+  private readonly globals: GlobalDefinitions;
+  private readonly log: ReadingLog;
+
+  constructor(blocks: readonly BoundDirective[], globals: GlobalDefinitions, log: ReadingLog) {
+    const misnamed = blocks.filter(
+      ({ verdict, directive }) =>
+        verdict?.kind === 'unknown' && nameOf(directive, rootTable, log.release) !== undefined,
+    );
+    this.misnamed = new Set(misnamed.map((block) => argumentOf(block)));
+    this.globals = globals;
+    this.log = log;
+  }
+
+  /** Reads a block of the root; one of another kind is left alone. */
+  read(block: BoundDirective): void {
+    const { log } = this;
+    const keyword = block.directive.words[0].value;
+    if (keyword === 'vrrp_script') {
+      add(this.scripts, readVrrpScript(block, this.globals.scriptUser?.value, log), keyword, log);
+    } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
+      add(this.trackFiles, readTrackFile(block, log), keyword, log);
+    } else if (keyword === 'vrrp_track_process') {
+      add(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+    } else if (keyword === 'bfd_instance') {
+      const bfd = readBfdInstance(block, this.bfdInstances, log);
+      if (bfd) this.bfdInstances.push(bfd);
+      if (bfd?.informs.vrrp) this.vrrpBfds.set(bfd.name, bfd);
+    }
+  }
+}
+
+/** Two of one name are both kept, but every look-up finds the first. */
+function add<T extends { readonly name: string; readonly directive: BoundDirective }>(
+  known: Map<string, T>,
+  found: T | undefined,
+  keyword: string,
+  log: ReadingLog,
+): void {
+  if (!found) return;
+  const earlier = known.get(found.name);
+  if (!earlier) {
+    known.set(found.name, found);
+    return;
+  }
+  const { name, directive } = found;
+  log.say(directive, keepalivedFindings.skippedBlock, {
+    fate: `A ${keyword} ${name} was defined before; Keepalived uses the first.`,
+    summary: `a second ${keyword} ${name} is not used`,
+    detail: `Every ${keyword.replace('vrrp_', '').replace(/^(?=script)/, 'track_')} uses the first one with this name.`,
+    notes: [{ text: 'the first one is here', at: earlier.directive.directive.span }],
+    help: 'give it a name of its own, or delete it',
+  });
 }

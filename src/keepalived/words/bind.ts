@@ -1,26 +1,334 @@
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
-import { lookUp, rootTable } from '../../../grammar/directives/index.ts';
-import type { DirectiveSpec } from '../../../grammar/directives/spec.ts';
-import { type Diagnostic, findingsPerStage, type Reported } from '../../../grammar/source/diagnostic.ts';
-import type { Release } from '../../../grammar/source/release.ts';
-import { serverHeadProblem } from '../lvs/server-address.ts';
-import type { BoundDirective } from './bound-directive.ts';
 import {
-  badHead,
-  blockClosesParent,
-  braceAsInterface,
-  fateWithoutWord,
-  linesOfNoServer,
-  missingBrace,
-  missingWord,
-  secondGroup,
-  secondOfName,
-  skippedServer,
-  surplusKeyword,
-  wordsBeforeBrace,
-} from './nesting-messages.ts';
-import { isOfAnotherProcess, isOfVrrp, isServer, type OpenBlock } from './open-block.ts';
-import { unknownKeyword } from './unknown-keyword.ts';
+  firstRelease,
+  lookUp,
+  nameHere,
+  rootTable,
+  suggestElsewhere,
+  suggestKeyword,
+} from '../../../grammar/directives/index.ts';
+import type { Body, DirectiveSpec, DirectiveTable } from '../../../grammar/directives/spec.ts';
+import {
+  type Diagnostic,
+  findingsPerStage,
+  type ReportDetails,
+  type Reported,
+  report,
+  spanBetween,
+} from '../../../grammar/source/diagnostic.ts';
+import { isAtLeast, optionFor, type Release } from '../../../grammar/source/release.ts';
+import { keepalivedFindings } from '../findings.ts';
+import type { BoundDirective } from './bound-directive.ts';
+import { serverHeadProblem } from './ip-address.ts';
+
+/** A block that Keepalived is reading. */
+interface OpenBlock {
+  readonly table: DirectiveTable;
+  readonly body: Body;
+  readonly spec?: DirectiveSpec;
+  readonly path: string;
+  readonly keywords: readonly string[];
+  readonly children: BoundDirective[];
+  /** The author's block that opened it; absent at the root. */
+  block?: Block;
+  /** Its `{` has not come yet. */
+  awaitsBrace: boolean;
+  /** A block of another process, out of which the VRRP process has counted its way: what is its own is at the root to it. */
+  leftByVrrp?: boolean;
+  /** Keepalived skips the block as a whole, for this reason. */
+  readonly skipped?: string;
+  /** The } of this skipped block ends the block around it too. */
+  readonly endsParent?: boolean;
+  /** Keepalived has met a word it does not know and read its `{` as its own. */
+  spilled?: Directive;
+}
+
+function isServer(spec: DirectiveSpec | undefined): boolean {
+  return spec?.keyword === 'virtual_server' || spec?.keyword === 'real_server';
+}
+
+function isOfAnotherProcess({ keywords }: OpenBlock): boolean {
+  return !isOfVrrp(keywords[0] ?? '');
+}
+
+/** Root blocks that the VRRP process reads; it skips all others by counting braces. */
+function isOfVrrp(keyword: string): boolean {
+  return /^(?:vrrp_|static_|track_|garp_group$|linkbeat_interfaces$|interface_up_down_delays$)/.test(keyword);
+}
+
+// The messages about Keepalived's nesting.
+
+function badHead(directive: Directive, keyword: string, summary: string): Diagnostic {
+  const names = directive.words.slice(1).filter(({ value }) => value !== '{');
+  const [first, last] = [names[0], names.at(-1)];
+  const isOneLine = first && last && first !== last && first.span.line === last.span.line;
+  const suggestion = isOneLine && {
+    at: spanBetween(first.span, last.span),
+    text: names.map(({ value }) => value).join('_'),
+  };
+  const help = suggestion ? 'give it a name without spaces' : `write: ${keyword} NAME {`;
+  return report(keepalivedFindings.skippedBlock, {
+    summary,
+    detail: 'Keepalived reports it, and reads nothing of the block.',
+    at: directive.span,
+    help,
+    ...(suggestion && { suggestion }),
+  });
+}
+
+/** Keepalived skips the block of a server whose address it cannot read. */
+function skippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
+  return report(keepalivedFindings.serverSkipped, {
+    summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
+    detail: 'Keepalived reports it and skips the whole block.',
+    at: directive.words[1]?.span ?? directive.span,
+    help: `write: ${keyword} ADDRESS PORT {`,
+  });
+}
+
+/** Lines in a server without an address and without a brace, where no server before it could take them. */
+function linesOfNoServer(directive: Directive, keyword: string): Diagnostic {
+  return report(keepalivedFindings.serverCrash, {
+    summary: `this line belongs to no ${keyword}`,
+    detail: 'Keepalived crashes: the server has neither an address that it can read nor a {.',
+    at: directive.span,
+    help: `write: ${keyword} ADDRESS PORT {`,
+  });
+}
+
+function secondOfName(directive: Directive, earlier: Directive, key: string): Diagnostic {
+  return report(keepalivedFindings.skippedBlock, {
+    summary: `a second ${key} is skipped`,
+    detail: 'Keepalived uses the first block of a name and ignores the second.',
+    at: directive.span,
+    notes: [{ text: 'the first one is here', at: earlier.span }],
+    help: 'give it a name of its own; if this file holds the configurations of two nodes, split it',
+  });
+}
+
+function secondGroup(directive: Directive, earlier: Directive, path: string): Diagnostic {
+  return report(keepalivedFindings.skippedBlock, {
+    summary: `a second group in ${path} is skipped`,
+    detail: `Keepalived uses the first list, and treats the end of the second as the end of ${path}: the rest of it is lost.`,
+    at: directive.span,
+    notes: [{ text: 'the first one is here', at: earlier.span }],
+    help: 'put all members into one group block',
+  });
+}
+
+/** @param taker - The block before it that gets the lines, where Keepalived meant to skip the block. */
+function missingBrace(
+  directive: Directive,
+  { keywords, path }: OpenBlock,
+  taker: string | undefined,
+): Diagnostic {
+  return report(keepalivedFindings.missingBrace, {
+    summary: `${keywords.at(-1)} has no {`,
+    detail:
+      taker === undefined
+        ? 'Keepalived reports it and reads what follows as the content of the block.'
+        : `Keepalived cannot skip a block without a {: it reads what follows as the content of ${taker}, the last one before it.`,
+    at: directive.span,
+    help: `put a { after ${path}`,
+  });
+}
+
+/** What Keepalived does with a line that lacks a word. */
+export function fateWithoutWord(release: Release): string {
+  return isAtLeast(release, '1.3.0')
+    ? 'Its value is missing: Keepalived exits at this line.'
+    : 'Its value is missing: Keepalived uses a default, or crashes.';
+}
+
+export function missingWord(
+  directive: Directive,
+  keyword: string,
+  release: Release,
+  argument = 'VALUE',
+): Diagnostic {
+  const exits = isAtLeast(release, '1.3.0');
+  return report(exits ? keepalivedFindings.missingWord : keepalivedFindings.missingWordIgnored, {
+    summary: `${keyword} lacks its value`,
+    detail: exits ? 'Keepalived exits at this line.' : 'Before 1.3.0 Keepalived uses a default, or crashes.',
+    at: directive.span,
+    help: `write: ${keyword} ${argument}`,
+  });
+}
+
+/** An entry is an interface, whatever it looks like, and Keepalived runs with no interface that does not exist. */
+function braceAsInterface(block: Block, path: string): Diagnostic {
+  return report(keepalivedFindings.fatalValue, {
+    summary: `Keepalived reads { as an interface in ${path}`,
+    detail: 'Keepalived exits: there is no interface of this name.',
+    at: block.open,
+    help: 'write one entry per line, without a block of its own: eth0 weight 10',
+  });
+}
+
+/** In a list every line is an entry, also one whose word is a keyword elsewhere: no block can open there. */
+function blockClosesParent({ path, body }: OpenBlock, head: Directive, block: Block | undefined): Diagnostic {
+  const [{ value: word, span }] = head.words;
+  const isList = body !== 'block';
+  return report(keepalivedFindings.blockClosesParent, {
+    summary: `the block ${isList ? 'after' : 'of the unknown keyword'} '${word}' ends ${path} early`,
+    detail: isList
+      ? `In ${path} Keepalived reads each line as an entry, also '${word}' and the content of its block. It treats the } of this block as the end of ${path}. The rest of ${path} is lost, also in the translation.`
+      : `Keepalived does not know '${word}', reads the content of its block as part of ${path}, and treats its } as the end of ${path}. The rest of ${path} is lost, also in the translation.`,
+    at: span,
+    ...(block?.close && { notes: [{ text: `${path} ends here for Keepalived`, at: block.close }] }),
+    help: isList
+      ? `close ${path} before '${word}', or write the entry on one line without a block`
+      : 'correct the keyword, or remove the block',
+  });
+}
+
+/**
+ * The first keyword that is after another one on its line: `state BACKUP interface eth0` is a state with surplus
+ * words, which Keepalived ignores without logging it. Words of a script are not looked at.
+ */
+function surplusKeyword(
+  directive: Directive,
+  spec: DirectiveSpec,
+  table: DirectiveTable,
+  release: Release,
+): Diagnostic | undefined {
+  if (spec.type === 'script') return undefined;
+  const behind = directive.words.slice(1 + spec.minArgs);
+  const found = behind.find(({ value, quoted }) => !quoted && lookUp(table, value, release) !== undefined);
+  return (
+    found &&
+    report(keepalivedFindings.surplusWords, {
+      summary: `'${found.value}' on the line of ${spec.keyword} is ignored`,
+      detail: 'Keepalived reads one keyword per line and ignores what follows its value, without logging it.',
+      at: found.span,
+      help: 'put each keyword on a line of its own',
+    })
+  );
+}
+
+/** `track_script chk {` tracks nothing: a word between the keyword of such a block and its brace is not an entry. */
+function wordsBeforeBrace(spec: DirectiveSpec, words: readonly Word[]): Diagnostic | undefined {
+  const [first] = words;
+  if (spec.args !== undefined || !first) return undefined;
+  return report(keepalivedFindings.surplusWords, {
+    summary: `'${first.value}' before the { of ${spec.keyword} is ignored`,
+    detail: `${spec.keyword} takes no name, and its content is between the braces.`,
+    at: first.span,
+    help: `write ${spec.keyword} {, and put the entry on the next line`,
+  });
+}
+
+interface UnknownWord {
+  readonly directive: Directive;
+  /** The keywords of the block that the word is in. */
+  readonly table: DirectiveTable;
+  /** The keywords of that block, from the root down. */
+  readonly keywords: readonly string[];
+  /** That it is read as. */
+  readonly release: Release;
+  /** Whether to look for what it may have meant. */
+  readonly suggests: boolean;
+}
+
+/** What there is to say about a word that is no keyword in its block: a likely spelling, or where it would belong. */
+function unknownKeyword(unknown: UnknownWord): Diagnostic {
+  const { directive, table, keywords, release, suggests } = unknown;
+  const [word] = directive.words;
+  const ofOthers = lookUp(table, word.value);
+  if (ofOthers) return ofOtherReleases(unknown, ofOthers);
+  const where = keywords.length === 0 ? 'at the top level' : `in ${keywords.join('/')}`;
+  const meant = suggests ? whatWasMeant(unknown) : {};
+  const after = afterLoss(meant.suggestion?.text ?? word.value);
+  return report(keepalivedFindings.unknownKeyword, {
+    summary: `${after ? 'a check does not count: ' : ''}unknown keyword '${word.value}' ${where}`,
+    detail: fateOfUnknown(release),
+    after,
+    at: word.span,
+    ...meant,
+  });
+}
+
+/** Only the loss of a check is a fault of today's failover. */
+function afterLoss(keyword: string): string | undefined {
+  const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
+  return isCheck ? 'After the migration the check is missing too.' : undefined;
+}
+
+function whatWasMeant({ directive, table, keywords, release }: UnknownWord): Partial<ReportDetails> {
+  const [{ value, span }] = directive.words;
+  const split = splitKeyword(directive, table, release);
+  if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
+  const name = nameOf(directive, table, release);
+  if (name !== undefined) {
+    const detail = fateOfMisnamed(keywords, release);
+    return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
+  }
+  const near = suggestKeyword(value, table, release);
+  if (near !== undefined) return { help: `did you mean '${near}'?`, suggestion: { at: span, text: near } };
+  const blocks = suggestElsewhere(value, release)
+    .slice(0, 3)
+    .map(({ keyword, block: home }) => `'${keyword}' ${home === '' ? 'at the top level' : `in ${home}`}`);
+  return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
+}
+
+/** What the keyword of a line, which this release does not know here, is called instead. */
+export function nameOf({ words }: Directive, table: DirectiveTable, release: Release): string | undefined {
+  return nameHere(words[0].value, words.length > 1, table, release);
+}
+
+/** `lb _kind NAT`, `vrrp instance VI_1`: two words that are a keyword together. */
+function splitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
+  const [first, second] = words;
+  if (!second || second.quoted) return undefined;
+  const texts = [first.value + second.value, `${first.value}_${second.value}`];
+  const text = texts.find((joined) => lookUp(table, joined, release));
+  if (text === undefined) return undefined;
+  return first.span.line === second.span.line
+    ? { at: spanBetween(first.span, second.span), text }
+    : undefined;
+}
+
+/** Up to 1.2.19 Keepalived says nothing of a line that it does not know. */
+function fateOfUnknown(release: Release): string {
+  return isAtLeast(release, '1.2.20')
+    ? 'Keepalived reports the line and ignores it.'
+    : 'Keepalived ignores the line without logging it.';
+}
+
+/** At the top level only definitions of checks have other names. */
+function fateOfMisnamed(keywords: readonly string[], release: Release): string {
+  const fate = fateOfUnknown(release);
+  return keywords.length > 0 ? fate : `${fate} Instances that track it run without this check.`;
+}
+
+/** A keyword that the release does not know yet, or no longer. */
+function ofOtherReleases(
+  { directive, keywords, table, release }: UnknownWord,
+  spec: DirectiveSpec,
+): Diagnostic {
+  const [word] = directive.words;
+  const where = keywords.length === 0 ? '' : ` in ${keywords.join('/')}`;
+  const { until } = spec;
+  const isGone = until !== undefined && isAtLeast(release, until);
+  const first = firstRelease(spec.since);
+  const when = isGone
+    ? `was known up to ${until}`
+    : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
+  const option = isGone ? optionFor(until) : first && optionFor(first);
+  const other = option && `use --keepalived ${option} if the host runs such a release`;
+  const name = nameOf(directive, table, release);
+  const isOnlyNew = other !== undefined && !isGone;
+  const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
+  return report(keepalivedFindings.keywordOfOtherRelease, {
+    summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
+    detail: name === undefined ? fateOfUnknown(release) : fateOfMisnamed(keywords, release),
+    after: afterLoss(word.value),
+    isMinor: isGone && name === undefined && !directive.block,
+    at: word.span,
+    help: [...remedy, ...(other ? [other] : [])].join(', or '),
+    suggestion: { at: word.span, text: name },
+  });
+}
 
 /**
  * Puts every directive where Keepalived reads it: the grammar has the author's nesting, Keepalived's depends on its

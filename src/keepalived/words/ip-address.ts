@@ -1,3 +1,9 @@
+import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
+import { cut } from '../../../grammar/directives/spec.ts';
+import type { Span } from '../../../grammar/source/diagnostic.ts';
+import { keepalivedFindings } from '../findings.ts';
+import { type ReadingLog, readLeadingWhole, usedValue } from './reading-log.ts';
+
 export type Family = 'ipv4' | 'ipv6';
 
 /** An address as a number, so that two notations of one address compare equal. */
@@ -94,4 +100,93 @@ function groupsOf(text: string): number[] | undefined {
 export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-local'): boolean {
   if (family === 'ipv4') return value >> 28n === 14n;
   return value >> 120n === 0xffn && (scope === 'any' || ((value >> 112n) & 15n) === 2n);
+}
+
+/** Where a route leads, or what a rule looks at. */
+export interface Network {
+  readonly family: Family;
+  /** As written; its host bits may be set. Absent for everything. */
+  readonly address?: IpAddress | undefined;
+  readonly prefixLength: number;
+}
+
+/** ADDR[/PREFIX]; a word for everything leaves the family open. Undefined for anything else. */
+export function readNetwork(text: string, word: Word, log: ReadingLog): Network | 'default' | undefined {
+  if (['default', 'any', 'all'].includes(text)) return 'default';
+  // As 2.0.7 and older spelled `inet6 default`.
+  if (text === 'default6') return { family: 'ipv6', prefixLength: 0 };
+  const [host, length] = cut(text, '/');
+  const address = parseIpAddress(host);
+  if (!address) return undefined;
+  const { family } = address;
+  const prefixLength =
+    length === undefined ? bitsOf(family) : readPrefixLength(length, family, word.span, log);
+  return { family, address, prefixLength };
+}
+
+/**
+ * Digits before other characters are used; a length that is too large, such as a netmask, means all bits. An address that is held
+ * must not end with /0 by mistake.
+ */
+export function readPrefixLength(
+  text: string,
+  family: Family,
+  at: Span,
+  log: ReadingLog,
+  isHeld = false,
+): number {
+  const reading = readLeadingWhole(text, 0, bitsOf(family));
+  const used = usedValue(reading) ?? bitsOf(family);
+  const isFatal = isHeld && used === 0 && !/^\+?0+$/.test(text);
+  if (isFatal || 'problem' in reading) {
+    log.warn(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
+      summary: `/${text} is not a prefix length`,
+      detail: isFatal
+        ? 'Keepalived would use /0, which makes every address local.'
+        : `Keepalived reports it and uses /${used}.`,
+      at,
+      help: 'write the number of bits, such as /24',
+    });
+  }
+  return used;
+}
+
+/** Everything, of the family that the rest of the entry has decided; IPv4 where nothing has. */
+export function ofFamily(network: Network | 'default', family: Family | undefined): Network {
+  return network === 'default' ? { family: family ?? 'ipv4', prefixLength: 0 } : network;
+}
+
+export interface ServerAddress {
+  readonly address: IpAddress;
+  /** 0: none was given. */
+  readonly port: number;
+}
+
+/** `ADDR [PORT]` as all servers have it; undefined if Keepalived does not accept it. A port of zeros is no port. */
+export function readServerAddress(address: string, port?: string): ServerAddress | undefined {
+  const parsed = parseBareAddress(address);
+  if (port === undefined || /^0*$/.test(port)) return parsed && { address: parsed, port: 0 };
+  const value = usedValue(readLeadingWhole(port, 1, 65_535));
+  return parsed && value !== undefined ? { address: parsed, port: value } : undefined;
+}
+
+/** A firewall mark, with Keepalived's leniency. */
+export function readMark(text: string): number | undefined {
+  return usedValue(readLeadingWhole(text, 0, 4_294_967_295));
+}
+
+/** Why Keepalived skips a virtual_server or real_server block as a whole, if it does. */
+export function serverHeadProblem({ words }: Directive): string | undefined {
+  const [keyword, first, second] = words.map(({ value }) => value);
+  if (first === undefined) return undefined;
+  if (keyword === 'virtual_server') {
+    if (first === 'group') return undefined;
+    if (first === 'fwmark') {
+      if (second === undefined || readMark(second) !== undefined) return undefined;
+      return `'${second}' is not a firewall mark: the whole block is skipped.`;
+    }
+  }
+  if (readServerAddress(first, second)) return undefined;
+  const given = second === undefined ? first : `${first} ${second}`;
+  return `'${given}' is not an address with a port: the whole block is skipped.`;
 }

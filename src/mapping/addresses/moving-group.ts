@@ -1,4 +1,4 @@
-import { entryIn } from '../../../grammar/source/table-entry.ts';
+import { entryIn } from '../../../grammar/source/grouped.ts';
 import {
   configuredIn,
   type FailoverAddress,
@@ -12,10 +12,10 @@ import {
   isOnMadeInterface,
   type MadeInterface,
   virtualInterfacesOf,
-} from '../../keepalived/instances/virtual-interfaces.ts';
+} from '../../keepalived/instances/interfaces.ts';
 import type { NotifyScript, VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { addressKey, isLinkLocal } from '../../keepalived/words/ip-address.ts';
-import type { AddressForm } from '../../plan/address-forms.ts';
+import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { TranslateOptions } from '../../translation.ts';
 

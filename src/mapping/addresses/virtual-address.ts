@@ -1,21 +1,406 @@
-import { report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { entryIn, groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
+import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
-import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
+import type { VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
-import type { AddressForm } from '../../plan/address-forms.ts';
-import { type Contribution, fatesOf, leftToDo, originOf, placesOf, type RuleFate } from '../contribution.ts';
-import { agentFiles, primitive } from '../elements.ts';
+import { type AddressForm, ableToMigrate, listAgent, migratingAgent } from '../../plan/contents.ts';
+import type { ElementIds } from '../../plan/element-ids.ts';
+import type { Order, Primitive, Resource } from '../../plan/plan.ts';
+import {
+  agentFiles,
+  type Contribution,
+  fatesOf,
+  leftToDo,
+  originOf,
+  placesOf,
+  primitive,
+  type RuleFate,
+} from '../contribution.ts';
+import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { scoresOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
-import { agentOfAddress, needlessOptions } from './address-agent.ts';
-import { buildList } from './address-list.ts';
-import { type AddressLoss, labelOf, lossesOf } from './address-losses.ts';
-import { announcementAttributes, monitoredEvery } from './announcement.ts';
 import type { MovingAddress, MovingGroup } from './moving-group.ts';
+
+/**
+ * The agent for an address of the entry, with the parameters that only the kp2pcm agent has, and the reason for that agent.
+ *
+ * That of the distribution adds an IPv6 address with the kernel's duplicate address detection, which takes seconds and fails where an isolated
+ * host still has the address; its parameter nodad came with resource-agents 4.12.
+ *
+ * @param byInterface whether the same address is on another interface too
+ */
+export function agentOfAddress(address: VirtualAddress, byInterface: boolean, form: AddressForm) {
+  const { peer, scope } = address;
+  const isIpv6 = address.address.family === 'ipv6';
+  const refused = refusedOption(address);
+  const flags = ['home', 'mngtmpaddr', 'autojoin']
+    .filter((flag) => address.unusual.includes(flag) && flag !== refused)
+    .filter((flag) => flag === 'autojoin' || isIpv6);
+  const kept = [
+    ...(peer ? [`peer ${peer.text}`] : []),
+    ...(scope === undefined ? [] : [`scope ${scope}`]),
+    ...flags,
+  ];
+  const isMigrating = form === 'migrating';
+  if (!isMigrating && kept.length === 0 && !isIpv6 && !byInterface)
+    return { agent: 'ocf:heartbeat:IPaddr2', attributes: {} };
+  const skipsDetection = isIpv6 && !address.unusual.includes('-nodad');
+  return {
+    agent: isMigrating ? migratingAgent : 'ocf:kp2pcm:address',
+    attributes: {
+      // Compared with what ip shows.
+      ...(peer && { peer: formatIpAddress(peer.family, peer.value) }),
+      ...(scope !== undefined && { scope }),
+      ...Object.fromEntries(flags.map((flag) => [flag, 'true'])),
+      ...(skipsDetection && { nodad: 'true' }),
+      // Otherwise that agent never prefers a single one.
+      ...(isMigrating && isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' }),
+    },
+    ...(!isMigrating && { reason: whyOurs(kept, isIpv6) }),
+  };
+}
+
+/** Up to 0.2.0 most addresses had the distribution's agent. */
+function whyOurs(kept: readonly string[], isIpv6: boolean): string {
+  if (kept.length > 0)
+    return `ocf:kp2pcm:address adds it with ${kept.join(', ')}, which IPaddr2 does not support.`;
+  return isIpv6
+    ? 'ocf:kp2pcm:address runs it, as all IPv6 addresses.'
+    : 'ocf:kp2pcm:address runs it, since it checks that interface only.';
+}
+
+/**
+ * The option with which the kernel refuses the address (Linux 6.18 and Keepalived 2.2.7, which continues without the
+ * address).
+ */
+function refusedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
+  const isIpv6 = address.family === 'ipv6';
+  const isMulticast = isIpv6 ? address.value >> 120n === 0xffn : address.value >> 28n === 0xen;
+  if (unusual.includes('autojoin') && !isMulticast) return 'autojoin';
+  if (unusual.includes('mngtmpaddr') && isIpv6 && prefixLength !== 64) return 'mngtmpaddr';
+  return undefined;
+}
+
+/** The sentences about options that need no parameter: nothing is lost without one. */
+function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
+  if (address.family === 'ipv6')
+    return [
+      unusual.includes('-nodad')
+        ? 'The kernel checks first whether another host has it, as -nodad requests.'
+        : 'It is added without duplicate address detection, as by Keepalived.',
+    ];
+  const flags = unusual.filter((option) => ['home', '-nodad', 'mngtmpaddr'].includes(option));
+  return [
+    ...flags.map((flag) => `${flag} has no effect on an IPv4 address.`),
+    // Looked up next to the running 2.2.7: `preferred_lft forever`.
+    ...(preferredLft === undefined
+      ? []
+      : [`preferred_lft ${preferredLft} has no effect: Keepalived sets it for IPv6 only.`]),
+  ];
+}
+
+/** What an entry loses in the translation; nothing lost means exact. */
+interface AddressLoss {
+  readonly reason: string;
+  readonly wayOut: string;
+  readonly diagnostic?: Diagnostic;
+}
+
+/** What the options of an entry lose; labelOf handles its label. */
+function lossesOf({ address: { first: address }, leaves, interfaces }: MovingAddress): AddressLoss[] {
+  const at = address.from.directive.span;
+  const losses: AddressLoss[] = [];
+  const refused = refusedOption(address);
+  if (refused !== undefined) {
+    const { text } = address.address;
+    const detail = `${refusals[refused]} Keepalived logs that and continues without the address; Pacemaker adds it without the option.`;
+    const diagnostic = report(pacemakerFindings.addressRefused, {
+      summary: `no node has ${text}: the kernel refuses it with ${refused}`,
+      detail,
+      at,
+      help: `remove ${refused}, or the entry`,
+    });
+    const wayOut = `Remove ${refused} if the address is wanted, and otherwise the entry, in all files, and translate again.`;
+    losses.push({ reason: detail, wayOut, diagnostic });
+  }
+  if (address.unusual.includes('use_vmac'))
+    losses.push({
+      reason: 'The address loses the virtual MAC address of its entry: it moves to the base interface.',
+      wayOut:
+        'Put the address into a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`: it then keeps a virtual MAC address. Otherwise remove static ARP entries and port security for the old one from hosts and switches before the cutover.',
+    });
+  // It was on an interface that Keepalived had created for the instance.
+  const bases = [...new Set(Object.values(interfaces))].join(' or ');
+  if (leaves === 'vmac')
+    losses.push({
+      reason: `It loses its virtual MAC address and gets that of ${bases}.`,
+      wayOut: 'See use_vmac of the instance.',
+    });
+  if (leaves === 'ipvlan')
+    losses.push({
+      reason: `It moves from its ipvlan to ${bases}, which has the same MAC address.`,
+      wayOut: 'See use_ipvlan of the instance.',
+    });
+  return losses;
+}
+
+const refusals: Readonly<Record<string, string>> = {
+  autojoin: 'Only a multicast address can have autojoin.',
+  mngtmpaddr: 'Only an address with a prefix of 64 bits can have mngtmpaddr.',
+};
+
+/**
+ * How the labels of an address are translated: for iflabel what follows the interface's name and a colon, and for each entry
+ * what its line loses.
+ *
+ * The agent gets a label only if every entry has exactly the one that it creates: IPaddr2 of the distribution (4.16) neither
+ * recognises nor adds an address that is up with another one, or without one. Without iflabel it accepts any.
+ */
+function labelOf({ id, address, interfaces }: MovingAddress) {
+  const names = Object.values(interfaces);
+  const held = address.entries.map(({ node, configured: { label } }) => {
+    const nic = entryIn(interfaces, node) ?? names[0] ?? '';
+    return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
+  });
+  const [suffix, ...others] = new Set(held.map((virtualAddress) => virtualAddress.suffix));
+  if (suffix !== undefined && others.length === 0 && unfit(suffix, names) === undefined)
+    return { suffix, lost: [] as AddressLoss[] };
+  const lost = held.map(({ label, nic, suffix: own }, place): AddressLoss | undefined => {
+    // The name of the interface is what an address has without a label.
+    if (label === undefined || label === nic) return undefined;
+    const why =
+      unfit(own ?? label, names) ??
+      (own === undefined
+        ? `IPaddr2 would change it to ${nic}:${label}`
+        : 'the label must be the same on all nodes, and another line has a different one or none');
+    const what = label === '' ? 'an empty label' : `label ${label}`;
+    return {
+      reason: `${what.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
+      wayOut: `Nothing needs doing unless a program uses the label. Then write the interface, a colon and the same short word in all files, reload Keepalived and translate again, or set a label after the migration: \`pcs resource update ${id} iflabel=web\`.`,
+      diagnostic: report(pacemakerFindings.labelTooLong, {
+        summary: `${what} is left out: ${why}`,
+        at: address.entries[place]?.configured.from.directive.span,
+        help: 'write another label if a program needs one',
+      }),
+    };
+  });
+  return { suffix: undefined, lost };
+}
+
+/** Why IPaddr2 cannot use it on some node, whose interface may have a longer name. */
+function unfit(suffix: string, names: readonly string[]): string | undefined {
+  if (suffix === '') return 'IPaddr2 ignores an empty one';
+  // It puts it into its command without quotes.
+  if (/[\s\\*?[]/.test(suffix)) return 'IPaddr2 would split or expand it';
+  const long = names.map((name) => `${name}:${suffix}`).find(({ length }) => length > 15);
+  return long === undefined ? undefined : `IPaddr2 would change it to ${long}, more than 15 characters`;
+}
+
+/**
+ * The default of IPaddr2, which is Keepalived's too (resource-agents 4.7 to 4.16). The kp2pcm agent has the same.
+ */
+const usualCount = 5;
+
+export const announcement: Rule = {
+  name: 'announcement',
+  sentence:
+    'how often a new active node announces an address, and whether it repeats that, become arp_count and arp_count_refresh of its agent',
+  apply({ cluster, groups }) {
+    const addresses = groups.flatMap((group) => group.addresses);
+    const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
+    const wayOut = wayOutOf('vrrp_instance', 'garp_master_refresh').replace(
+      'vip-192.0.2.10',
+      example?.id ?? '',
+    );
+    const own = groups.flatMap(({ source }) => configuredIn(source));
+    const defaults = cluster.configurations.map(({ globals }) => globals);
+    const first = [...own, ...defaults].flatMap((settings) => fatesOfLines(settings.announcement, wayOut));
+    const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
+      ...secondBursts(globals.announcement, users, wayOut),
+      ...users.flatMap((user) => secondBursts(user.announcement, [user], wayOut)),
+    ]);
+    return { fates: [...first, ...second] };
+  },
+};
+
+/**
+ * The parameters for the announcements of an address; none where the agent's defaults are Keepalived's. Where nodes differ,
+ * the largest numbers: one announcement more does no harm.
+ */
+function announcementAttributes(group: MovingGroup, moving: MovingAddress): Record<string, string> {
+  const instance = group.source.instances.find(({ addresses }) => addresses.includes(moving.address));
+  const told = instance?.members.map(({ configured }) => configured.announcement) ?? [];
+  if (told.length === 0) return {};
+  const count = Math.max(...told.map(({ repeat }) => repeat.value));
+  const refreshing = told.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
+  const again = Math.max(0, ...refreshing.map(({ refreshRepeat }) => refreshRepeat.value));
+  return {
+    ...(count !== usualCount && { arp_count: String(count) }),
+    ...(refreshing.length > 0 && { arp_count_refresh: String(again) }),
+  };
+}
+
+/** How often an address is monitored: a process hears of what happens to it, so that this only repeats its announcement. */
+function monitoredEvery({ form }: MovingGroup, attributes: Readonly<Record<string, string>>): string {
+  return form === 'migrating' && attributes['arp_count_refresh'] === undefined ? '30s' : '10s';
+}
+
+/** The line for a second announcement after a takeover, where all instances that use it repeat announcements anyway. */
+function secondBursts(
+  { delaySeconds: { from } }: Announcement,
+  users: readonly Pick<VrrpInstance, 'announcement'>[],
+  wayOut: string,
+): RuleFate[] {
+  const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
+  // vrrp_min_garp sets several numbers.
+  if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
+  return fatesOf(
+    [from],
+    'approximate',
+    'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce them again at each of their monitors, every 10 s (arp_count_refresh).',
+    wayOut,
+  );
+}
+
+function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, wayOut: string): RuleFate[] {
+  const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
+  const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
+  // vrrp_min_garp sets several numbers; it is handled separately.
+  const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
+  if (refreshSeconds.value === 0)
+    return [
+      ...fatesOf([repeat.from], 'equivalent', burst),
+      ...fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.'),
+    ];
+  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
+  return [...fatesOf([repeat.from], 'equivalent', burst), ...fatesOf(lines, 'approximate', again, wayOut)];
+}
+
+/** An agent gets them as one value, and Linux takes none of more than 128 kB. */
+const mostInList = 1000;
+
+/** Gives the plain addresses of a group one resource for all of them: separate ones would start one after the other. */
+export function joinAddresses(group: MovingGroup, ids: ElementIds): MovingGroup {
+  if (group.form === 'single') return group;
+  const isMigrating = group.form === 'migrating';
+  const plain = group.addresses.filter((moving) => isPlain(moving) || (isMigrating && isLabelled(moving)));
+  // An interface that has the same name on all nodes stands with the address; others are a parameter of their own by node.
+  const lists = groupedBy(plain, (moving) =>
+    JSON.stringify([
+      announcementAttributes(group, moving),
+      sharedNic(moving) === undefined && moving.interfaces,
+    ]),
+  );
+  let id = '';
+  const listIds = new Map(
+    [...lists.values()]
+      .filter(({ length }) => isMigrating || length > 1 || lists.size === 1)
+      .flatMap((list) =>
+        list.map((moving, index) => {
+          if (index % mostInList === 0) id = ids.take(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
+          return [moving, id] as const;
+        }),
+      ),
+  );
+  return {
+    ...group,
+    addresses: group.addresses.map((moving) => {
+      const shared = listIds.get(moving);
+      return shared === undefined ? moving : { ...moving, id: shared, isListed: true };
+    }),
+  };
+}
+
+function sharedNic({ interfaces }: MovingAddress): string | undefined {
+  const [nic, ...others] = new Set(Object.values(interfaces));
+  return others.length === 0 ? nic : undefined;
+}
+
+/** Whether it only has a label that the shared agent can give it. */
+function isLabelled(moving: MovingAddress): boolean {
+  const { address } = moving;
+  const entries = address.entries.map((entry) => ({
+    ...entry,
+    configured: { ...entry.configured, label: undefined },
+  }));
+  const { suffix } = labelOf(moving);
+  return (
+    suffix !== undefined &&
+    sharedNic(moving) !== undefined &&
+    isPlain({ ...moving, address: { ...address, entries } })
+  );
+}
+
+/** Whether all nodes have it with its prefix length and nothing else. */
+export function isPlain({ address: { first, entries }, leaves, byInterface }: MovingAddress): boolean {
+  return (
+    !leaves &&
+    !byInterface &&
+    entries.every(
+      ({
+        configured: { label, peer, scope, broadcast, noPrefixRoute, unusual, preferredLft, prefixLength },
+      }) =>
+        (label ?? peer ?? scope ?? broadcast ?? preferredLft) === undefined &&
+        !noPrefixRoute &&
+        unusual.length === 0 &&
+        prefixLength === first.prefixLength,
+    )
+  );
+}
+
+/** The resource of the plain addresses. */
+function buildList(
+  rule: string,
+  group: MovingGroup,
+  list: readonly [MovingAddress, ...MovingAddress[]],
+): Contribution {
+  const [{ id, interfaces }] = list;
+  const nics = new Set(list.map(sharedNic));
+  const [nic] = nics;
+  const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
+  const addresses = list.map((moving) => {
+    const { address, prefixLength } = moving.address.first;
+    // As ip shows it.
+    const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
+    const { suffix } = labelOf(moving);
+    const label = suffix === undefined ? '' : `:${suffix}`;
+    return nics.size > 1 || label !== '' ? `${text}%${sharedNic(moving)}${label}` : text;
+  });
+  const isMigrating = group.form === 'migrating';
+  const announced = announcementAttributes(group, list[0]);
+  const fidelity = isMigrating ? 'exact' : 'equivalent';
+  const hasIpv6 = list.some(({ address }) => address.first.address.family === 'ipv6');
+  const reason = isMigrating
+    ? `The resource ${id} has it. When it moves, the new node has it before the old one gives it up.`
+    : `The resource ${id} adds all its addresses at once. Separate resources would start one after the other.`;
+  return {
+    resources: [
+      primitive({
+        id,
+        agent: isMigrating ? migratingAgent : listAgent,
+        attributes: {
+          [isMigrating ? 'ip' : 'addresses']: addresses.join(' '),
+          ...(nics.size === 1 && nic !== undefined && { nic }),
+          ...(isMigrating && hasIpv6 && { nodad: 'true' }),
+          ...announced,
+        },
+        operations: monitoredEvery(group, announced),
+        ...(nic === undefined && {
+          attributesOnNodes: Object.entries(interfaces).map(([node, own]) => ({
+            node,
+            attributes: { nic: own },
+          })),
+        }),
+        origin: originOf(rule, fidelity, `addresses of ${group.source.name}`, from),
+      }),
+    ],
+    fates: fatesOf(from, fidelity, reason),
+  };
+}
 
 const name = 'virtual-address';
 
@@ -212,4 +597,59 @@ function blockFates({ id, source }: MovingGroup): RuleFate[] {
       'The interface (nic) of the addresses, whose link is monitored.',
     ),
   ]);
+}
+
+/**
+ * Marks what migrates: it is on the new node before it leaves the old one. What stands behind a member that cannot is stopped
+ * with it, as are addresses that follow a database.
+ */
+export function withMigration(
+  resources: readonly Resource[],
+  groups: readonly MovingGroup[],
+): { readonly resources: Resource[]; readonly orders: Order[] } {
+  const byId = new Map(resources.map((resource) => [resource.id, resource]));
+  const marked = new Map<Resource, Resource>();
+  const orders: Order[] = [];
+  for (const { id, form, following } of groups) {
+    const group = byId.get(id);
+    if (form !== 'migrating' || following || group?.kind !== 'group') continue;
+    const members = group.members
+      .map((member) => byId.get(member))
+      .filter((one) => one?.kind === 'primitive');
+    const behind = members.find((member) => !canMigrate(member));
+    const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
+    // Clients that come before the routes get no answer.
+    const last = migrating.findLast(({ agent }) => /:(?:route|rule)$/.test(agent));
+    for (const member of migrating) {
+      const waits = last && member.agent === migratingAgent;
+      const attributes = { ...member.attributes, ...(waits && { arp_after: last.id }) };
+      marked.set(member, { ...member, attributes, meta: { ...member.meta, 'allow-migrate': 'true' } });
+    }
+    const [first, second] = migrating;
+    if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
+      orders.push(waitsForStop(first, behind));
+  }
+  return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
+}
+
+function canMigrate({ agent, attributes }: Primitive): boolean {
+  // With duplicate address detection the new node would find an IPv6 address on the old one.
+  const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
+  return ableToMigrate.test(agent) && !detects;
+}
+
+/**
+ * In a group only the member next to a stop waits for it with its migration. The others would be on both nodes as long as
+ * that takes, and for ever if it fails. A mandatory order would stop them whenever a service restarts.
+ */
+function waitsForStop(first: Primitive, behind: Primitive): Order {
+  return {
+    id: `${first.id}-leaves-after-${behind.id}`,
+    first: behind.id,
+    second: first.id,
+    action: 'stop',
+    strength: 'Optional',
+    symmetrical: false,
+    origin: { ...first.origin, why: `it migrates only after ${behind.id} has stopped` },
+  };
 }

@@ -1,14 +1,12 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
-import { masterDownMs as masterDownOf } from '../../keepalived/election/timers.ts';
+import { masterDownMs as masterDownOf } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import type { AddressForm } from '../../plan/address-forms.ts';
-import { pauseFactor, restMs, tokenFactor } from '../../plan/link-timers.ts';
-import { secondsInWords } from '../../plan/seconds-in-words.ts';
-import { agentOfAddress } from '../addresses/address-agent.ts';
-import { isPlain } from '../addresses/address-list.ts';
+import type { AddressForm } from '../../plan/contents.ts';
+import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
 import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
+import { agentOfAddress, isPlain } from '../addresses/virtual-address.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';

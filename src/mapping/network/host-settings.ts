@@ -1,10 +1,9 @@
-import { entryIn } from '../../../grammar/source/table-entry.ts';
+import { entryIn } from '../../../grammar/source/grouped.ts';
 import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
-import { fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
-import { clonedOn, primitive } from '../elements.ts';
+import { clonedOn, fatesOf, globalLines, originOf, primitive, type RuleFate } from '../contribution.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { nodeWords } from '../script-arguments.ts';
 import { startsAfter } from '../services/service-resources.ts';

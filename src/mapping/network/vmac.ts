@@ -4,9 +4,16 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup, MovingVmac } from '../addresses/moving-group.ts';
-import { fatesInWords, fatesOf, globalLines, originOf, placesOf, type RuleFate } from '../contribution.ts';
+import {
+  fatesInWords,
+  fatesOf,
+  globalLines,
+  originOf,
+  placesOf,
+  primitive,
+  type RuleFate,
+} from '../contribution.ts';
 import { defaultFateOf } from '../default-fates.ts';
-import { primitive } from '../elements.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 

@@ -1,15 +1,30 @@
 import { report } from '../../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn, type FailoverGroup } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
-import type { NotifyScript } from '../../keepalived/node-configuration.ts';
-import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import type { GlobalDefinitions } from '../../keepalived/global-settings.ts';
+import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
+import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
+import type { PlanFile } from '../../plan/plan.ts';
+import { quoteForSystemd } from '../../shell/quote-text.ts';
 import { cloudCallOf, cloudFindings, cloudReason } from '../addresses/cloud-addresses.ts';
 import { isRun } from '../addresses/moving-group.ts';
-import { type Contribution, fatesOf, originOf, type RuleFate } from '../contribution.ts';
-import { clonedOn, ignoringFailures, primitive } from '../elements.ts';
+import {
+  type Contribution,
+  clonedOn,
+  fatesOf,
+  globalLines,
+  ignoringFailures,
+  originOf,
+  primitive,
+  type RuleFate,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { joinArguments } from '../script-arguments.ts';
 import {
+  accountWords,
+  fifosOf,
   type NotifyMember,
   type NotifyOwner,
   notifyOwners,
@@ -27,7 +42,7 @@ export const notify: Rule = {
     const owners = ownersToTell(context.cluster, context.groups, context.services.replaced);
     const moving = new Set(context.groups.map(({ source }) => source));
     return [
-      ...owners.map((owner) => build(owner, context)),
+      ...owners.map((owner) => buildNotify(owner, context)),
       ...owners.flatMap((owner) => cloudFindings(owner, context.options.companion)),
       { fates: unusedDeletions(owners, context) },
       ...context.cluster.groups.filter((group) => !moving.has(group)).flatMap(notCarriedOver),
@@ -35,7 +50,7 @@ export const notify: Rule = {
   },
 };
 
-function build(
+function buildNotify(
   owner: NotifyOwner,
   { cluster, ids, options, constraints: constraintsBefore }: RuleContext,
 ): Contribution {
@@ -146,4 +161,175 @@ function notCarriedOver(group: FailoverGroup): Contribution[] {
       ],
     },
   ];
+}
+
+const fifoRuleName = 'notify-fifo';
+
+export const notifyFifo: Rule = {
+  name: fifoRuleName,
+  sentence: 'a FIFO for state changes, and the script that reads it, become a cloned agent',
+  apply(context) {
+    const { configurations } = context.cluster;
+    const fifos = configurations.flatMap(configuredFifos);
+    // Nodes that configure a FIFO alike share an agent.
+    const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
+    return [
+      ...[...variants.values()].map((variant) => buildFifo(variant, context)),
+      { fates: configurations.flatMap(otherFates) },
+    ];
+  },
+};
+
+type ConfiguredFifo = ReturnType<typeof configuredFifos>[number];
+
+function configuredFifos(configuration: NodeConfiguration) {
+  return fifosOf(configuration).map(({ path, user, script }) => {
+    const attributes = {
+      path: joinArguments([path]),
+      owner: joinArguments(accountWords(user)),
+      script: joinArguments(script?.argv ?? []),
+      script_user: joinArguments(accountWords(script?.user)),
+    };
+    const given = Object.entries(attributes).filter(([, value]) => value !== '');
+    return { attributes: Object.fromEntries(given), path, configuration };
+  });
+}
+
+function buildFifo(
+  variant: readonly [ConfiguredFifo, ...ConfiguredFifo[]],
+  { cluster, ids }: RuleContext,
+): Contribution {
+  const [{ attributes, path }] = variant;
+  const id = ids.take(`fifo-${path.replace(/^.*\//, '')}`);
+  const lines = variant.flatMap(({ configuration }) => linesOf(configuration));
+  const origin = originOf(
+    fifoRuleName,
+    'equivalent',
+    `creates the FIFO ${path} and starts its reader`,
+    lines,
+  );
+  const agent = primitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
+  // A peer whose configuration is not known runs it too.
+  const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
+  const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
+  const reason = `The agent ${id} creates the FIFO, keeps it open and starts the script; the agents of the instances write the lines.`;
+  return {
+    ...clonedOn(agent, having, cluster, (node) => `${node} does not configure ${path} like this`),
+    fates: fatesOf(lines, 'equivalent', reason),
+  };
+}
+
+/** All lines that configure the FIFOs of a node. */
+function linesOf(configuration: NodeConfiguration) {
+  const keywords = ['notify_fifo', 'notify_fifo_script', 'vrrp_notify_fifo', 'vrrp_notify_fifo_script'];
+  return globalLines(configuration, ...keywords);
+}
+
+/** Fates of lines about changed priorities, and of lines without effect because there is no FIFO. */
+function otherFates(configuration: NodeConfiguration): RuleFate[] {
+  const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
+  const owners = [...configuration.instances, ...configuration.syncGroups];
+  const changes = [
+    ...globalLines(configuration, ...keywords),
+    ...owners.flatMap(({ directive }) => childrenNamed(directive, ...keywords)),
+  ];
+  if (fifosOf(configuration).length > 0) {
+    const how = 'The agent of the instance writes such a line within five seconds of the change.';
+    return fatesOf(changes, 'equivalent', how);
+  }
+  return [
+    ...fatesOf(linesOf(configuration), 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
+    ...fatesOf(changes, 'not-needed', 'There is no FIFO to which changed priorities would be written.'),
+  ];
+}
+
+export const processScripts: Rule = {
+  name: 'process-scripts',
+  sentence:
+    'startup_script, shutdown_script and the delays after a start become commands of pacemaker’s unit in systemd',
+  apply({ cluster }) {
+    const { configurations, nodes } = cluster;
+    const own = configurations.flatMap((configuration) =>
+      dropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
+    );
+    const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
+    return {
+      // Once if every node of the cluster has the same.
+      files: isShared ? configurations.slice(0, 1).flatMap(dropIn) : own,
+      fates: cluster.configurations.flatMap((node) => [...processScriptFates(node), ...delayFates(node)]),
+    };
+  },
+};
+
+const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
+
+/** The start timeout of pacemaker.service, which includes the commands before the start. */
+const unitTimeoutSeconds = 60;
+
+/**
+ * Nodes may have different files, since startup scripts often differ. With a delay, Pacemaker itself starts
+ * later: the node is a member already, so the quorum does not wait for it, but no resource starts there.
+ */
+function dropIn({ globals }: NodeConfiguration): PlanFile[] {
+  const { startupScript, shutdownScript } = globals;
+  const delay = Math.ceil(globals.startupDelayMs.value / 1000);
+  const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
+  const remaining = `read -r up rest </proc/uptime; left=$((${afterBoot} - \${up%%.*})); [ "$left" -le 0 ] || exec /usr/bin/sleep "$left"`;
+  const commands = {
+    startup_script: startupScript && `ExecStartPre=-${commandLine(startupScript)}`,
+    vrrp_startup_delay: delay > 0 && `ExecStartPre=/usr/bin/sleep ${delay}`,
+    vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
+    shutdown_script: shutdownScript && `ExecStopPost=-${commandLine(shutdownScript)}`,
+  };
+  const given = Object.entries(commands).filter(([, command]) => command);
+  if (given.length === 0) return [];
+  const neededSeconds = (startupScript?.timeoutSeconds ?? 0) + delay + afterBoot;
+  const isLong = neededSeconds > unitTimeoutSeconds / 2;
+  const lines = [
+    ...(isLong ? [`TimeoutStartSec=${neededSeconds + unitTimeoutSeconds}`] : []),
+    ...given.map(([, command]) => command),
+  ];
+  const what = given
+    .map(([keyword]) => keyword)
+    .join(', ')
+    .replace(/, (?=\w+$)/, ' and ');
+  const content = [`# Keepalived's ${what}.`, '[Service]', ...lines, ''].join('\n');
+  const why = `replaces ${what} of Keepalived at Pacemaker's start and stop`;
+  return [{ path: dropInPath, mode: '0644', content, why }];
+}
+
+function delayFates({ globals }: NodeConfiguration): RuleFate[] {
+  const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) delays its start by the same time: meanwhile the node is a member of the cluster, but takes no address.`;
+  return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
+    value > 0
+      ? fatesOf([from], 'equivalent', reason)
+      : fatesOf([from], 'not-needed', 'There is nothing to wait for.'),
+  );
+}
+
+/** The leading `-` of the setting ignores failures of the script: Keepalived only logs them. */
+function commandLine({
+  argv,
+  user,
+  timeoutSeconds,
+}: NonNullable<GlobalDefinitions['startupScript']>): string {
+  const account = user && [
+    ...['/usr/sbin/runuser', '-u', user.user],
+    ...(user.group === undefined ? [] : ['-g', user.group]),
+    '--',
+  ];
+  const words = [...(account ?? []), '/usr/bin/timeout', String(timeoutSeconds), ...argv];
+  return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
+}
+
+function processScriptFates(configuration: NodeConfiguration): RuleFate[] {
+  const { globals } = configuration;
+  return (['startup', 'shutdown'] as const).flatMap((when) => {
+    const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;
+    const timeouts = globalLines(configuration, `${when}_script_timeout`);
+    if (!script) return fatesOf(timeouts, 'not-needed', 'There is no script for this timeout.');
+    const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
+    const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) runs it ${moment}, limited by its timeout.`;
+    return fatesOf([script.from, ...timeouts], 'equivalent', reason);
+  });
 }

@@ -1,9 +1,9 @@
-import { similarWord } from '../../../grammar/directives/suggest.ts';
+import { similarWord } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
-import type { NeededBy } from '../../companion/service-shape.ts';
+import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';

@@ -1,16 +1,19 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { after, type Conditions, usualConditions } from '../../keepalived/election/conditions.ts';
 import {
+  after,
+  type Conditions,
   type Contender,
+  countedObjects,
   type ElectionGroup,
+  effectivePriority,
   type StoppedService,
+  settle,
   type TrackedObject,
+  usualConditions,
+  withAllServices,
   withTracked,
-} from '../../keepalived/election/contender.ts';
-import { countedObjects, effectivePriority } from '../../keepalived/election/effective-priority.ts';
-import { settle } from '../../keepalived/election/settle.ts';
-import { withAllServices } from '../../keepalived/election/stopped-services.ts';
+} from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
 
 /** A check on a node whose notify scripts stop its service. */

@@ -1,18 +1,41 @@
-import { compareText } from '../../../grammar/source/diagnostic.ts';
+import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
 import { idiomOf } from '../../keepalived/services/service-idioms.ts';
-import type { BfdInstance, BfdSession } from '../../keepalived/tracking/bfd-instance.ts';
-import type { TrackedFile, TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
-import { attributePrefixes, type ElementIds } from '../../plan/element-ids.ts';
+import type {
+  BfdInstance,
+  BfdSession,
+  TrackedFile,
+  TrackedProcess,
+} from '../../keepalived/tracking/tracked-objects.ts';
+import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
+import type { Constraint } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { type Contribution, fatesOf, originOf } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
+import { pacemakerFindings } from '../findings.ts';
+import { basesOf } from '../placement/scores.ts';
+import type { Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
-import type { CheckKind, WatchingAgent } from './check-rule.ts';
-import type { Checks, Definition, ObjectCheck, Variant } from './checks.ts';
-import { exact, notNeeded } from './definition-fates.ts';
-import { checkKeyOf, type TrackEffect, trackingOf } from './tracking.ts';
+import {
+  type CheckKind,
+  checkRule,
+  entryLineFates,
+  exact,
+  notNeeded,
+  type WatchingAgent,
+} from './check-rule.ts';
+import {
+  type Checks,
+  checkKeyOf,
+  conditionOf,
+  type Definition,
+  type ObjectCheck,
+  type TrackEffect,
+  trackingOf,
+  type Variant,
+} from './tracking.ts';
 
 /** How often Pacemaker asks whether the process that looks after everything tracked still answers. */
 const answering = '30s';
@@ -20,7 +43,7 @@ const answering = '30s';
 const scoreUnlessOwn = (block: string) =>
   `The score of the location rule, unless the ${block} entry has its own weight.`;
 
-export const scripts: CheckKind<VrrpScript> = {
+const scripts: CheckKind<VrrpScript> = {
   rule: 'track-script',
   sentence:
     'a vrrp_script becomes a cloned agent that runs it and sets a node attribute; its weight becomes a location rule',
@@ -61,7 +84,7 @@ export const scripts: CheckKind<VrrpScript> = {
   }),
 };
 
-export const links: CheckKind<Definition> = {
+const links: CheckKind<Definition> = {
   rule: 'track-interface',
   sentence:
     'a tracked interface, the instance’s own included, becomes a cloned agent that the kernel tells of its link, and a location rule',
@@ -80,7 +103,7 @@ export const links: CheckKind<Definition> = {
     `A clone monitors ${name}; a location rule of ${group} uses the result${isOwn && weight > 0 ? '; its weight is part of the node’s score' : ''}.`,
 };
 
-export const files: CheckKind<TrackedFile> = {
+const files: CheckKind<TrackedFile> = {
   rule: 'track-file',
   sentence:
     'a tracked file becomes a cloned agent that reads it when it changes and sets a node attribute, whose value is a score of the group',
@@ -114,7 +137,7 @@ export const files: CheckKind<TrackedFile> = {
   }),
 };
 
-export const processes: CheckKind<TrackedProcess> = {
+const processes: CheckKind<TrackedProcess> = {
   rule: 'track-process',
   sentence:
     'a tracked process becomes a cloned agent that counts the processes and sets a node attribute; its weight becomes a location rule',
@@ -186,7 +209,7 @@ function pinging(host: string, source: string | undefined, attribute: string, wh
 
 const isDown = exact('Keepalived never opens the session, so it is always down; the scores include that.');
 
-export const sessions: CheckKind<BfdInstance> = {
+const sessions: CheckKind<BfdInstance> = {
   rule: 'track-bfd',
   sentence:
     'a tracked BFD session becomes a clone that pings the neighbour and notices a failure in seconds; its weight becomes a location rule',
@@ -225,12 +248,12 @@ export const sessions: CheckKind<BfdInstance> = {
 };
 
 /** A session is down after this time without a packet, if both sides have the same settings. */
-export function detectionMs({ minRxMs, multiplier }: BfdSession): number {
+function detectionMs({ minRxMs, multiplier }: BfdSession): number {
   return minRxMs * multiplier;
 }
 
 /** The scripts that only ping a host. */
-export const pings: CheckKind<VrrpScript | TrackedProcess> = {
+const pings: CheckKind<VrrpScript | TrackedProcess> = {
   rule: 'ping-script',
   sentence:
     'with --manage-services, a script that only pings a host becomes a clone of ocf:pacemaker:ping; its weight becomes a location rule',
@@ -343,3 +366,111 @@ function variantsOf<One extends Definition>(
     }))
     .sort(({ nodes: [one = ''] }, { nodes: [other = ''] }) => compareText(one, other));
 }
+
+/** Tracked objects become agents, node attributes and location rules. */
+export const trackRules: readonly Rule[] = [
+  checkRule(scripts, ({ groups }) => ({
+    fates: groups
+      .flatMap(({ source }) => trackingOf(source).dropped)
+      .flatMap(({ from, reason }) => fatesOf([from], 'ignored', reason)),
+  })),
+  checkRule(links, ({ groups }) => ({
+    fates: fatesOf(
+      groups
+        .flatMap(({ source }) => configuredIn(source))
+        .map((instance) => instance.tracksOwnInterface.from),
+      'exact',
+      'The instance’s own interface is not monitored.',
+    ),
+  })),
+  checkRule(files),
+  checkRule(processes),
+  checkRule(sessions, ({ groups, checks }) => [
+    ...groups.flatMap((group) => {
+      const neverUp = trackingOf(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
+      return neverUp.map((effect) => countAsDown(group, effect));
+    }),
+    { diagnostics: checks.sessions.flatMap(({ variants: [first] }) => noticedLater(first?.definition)) },
+  ]),
+  checkRule(pings),
+];
+
+/** A session that Keepalived never opens is always down: with weight 0 the group never runs on its node. */
+function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
+  const { id } = group;
+  const { name, node, from } = effect;
+  const { score, when } = conditionOf(effect);
+  const isBanned = score === '-INFINITY' && when === 'down';
+  const counts = isBanned
+    ? `which keeps ${id} away from ${node}`
+    : when === 'up'
+      ? 'so it has no effect'
+      : `which the score of ${id} on ${node} includes`;
+  const reason = `The session is never opened and always down, ${counts}.`;
+  const origin = originOf('track-bfd', 'exact', `the BFD session ${name} is never up there`, from);
+  return {
+    constraints: isBanned
+      ? [{ kind: 'avoids', id: locationId(id, node, score), resource: id, node, origin }]
+      : [],
+    fates: entryLineFates(effect, group, { fate: 'exact', reason }),
+  };
+}
+
+function noticedLater({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
+  if (!session) return [];
+  return report(pacemakerFindings.bfdByPing, {
+    summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
+    detail: `The session noticed a failure after ${detectionMs(session)} ms; by its settings the ping notices it within about 2 to 4 seconds, and does not test whether the neighbour forwards packets.`,
+    at: directive?.directive.span,
+    help: 'if that is too slow, run a BFD daemon such as that of FRR, and track a vrrp_script that queries it',
+  });
+}
+
+const name = 'first-report';
+
+/**
+ * With weight 0 Keepalived waits for the first success, and with any other weight for three advert intervals, in which most
+ * checks have reported. Pacemaker would move the group before the agents have started.
+ */
+export const firstReport: Rule = {
+  name,
+  sentence:
+    'until all its checks have reported, a node that has just started does not take a group from another node',
+  apply({ checks, services, constraints, groups }) {
+    const agents = [...Object.values(checks), services.pings].flat().flatMap(({ variants }) => variants);
+    const kept = new Set(
+      agents.flatMap(({ attribute, nodes }) => nodes.map((node) => `${node} ${attribute}`)),
+    );
+    const looking = constraints.filter(
+      (constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute',
+    );
+    const rules = groupedBy(looking, ({ resource }) => resource);
+    return groups.map((group) => {
+      const perNode = group.nodes.map((node) => {
+        const counted = (rules.get(group.id) ?? []).filter((rule) => (rule.node ?? node) === node);
+        const attributes = new Set(counted.map(({ attribute }) => attribute));
+        return {
+          node,
+          attributes: [...attributes].filter((attribute) => kept.has(`${node} ${attribute}`)).sort(),
+        };
+      });
+      const isAlike = new Set(perNode.map(({ attributes }) => attributes.join())).size === 1;
+      const reporting = perNode
+        .slice(0, isAlike ? 1 : undefined)
+        .filter((onNode) => onNode.attributes.length > 0);
+      const constraints = reporting.map(({ node, attributes }): Constraint => {
+        const why = `until all checks have reported, ${isAlike ? 'a node' : node} does not take the group from another one`;
+        return {
+          kind: 'unreported',
+          id: `${group.id}-unreported${isAlike ? '' : `-${node}`}`,
+          resource: group.id,
+          score: basesOf(group).unreported,
+          attributes,
+          ...(!isAlike && { node }),
+          origin: originOf(name, 'equivalent', why, []),
+        };
+      });
+      return { constraints };
+    });
+  },
+};

@@ -1,10 +1,57 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { type FailoverGroup, membersOf } from '../../cluster/failover-cluster.ts';
-import type { TrackedKind } from '../../keepalived/election/contender.ts';
-import type { SyncGroup, TrackEntry, TrackLists, VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { dependedLinks } from '../../keepalived/tracking/depended-links.ts';
+import type { TrackedKind } from '../../keepalived/election.ts';
+import { dependedLinks } from '../../keepalived/instances/interfaces.ts';
+import type {
+  SyncGroup,
+  TrackEntry,
+  TrackLists,
+  VrrpInstance,
+  VrrpScript,
+} from '../../keepalived/node-configuration.ts';
+import type { BfdInstance, TrackedFile, TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import type { LocationRule } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+
+/** A tracked object by its name, with the block that defines it; an interface has none. */
+export interface Definition {
+  readonly name: string;
+  readonly directive?: BoundDirective;
+}
+
+/** A tracked object by its name, and the agents that monitor it. */
+export interface ObjectCheck<One> {
+  readonly name: string;
+  /** The common key of its effects. */
+  readonly key: string;
+  /** One agent for all nodes whose definition is the same. */
+  readonly variants: readonly Variant<One>[];
+  /** Groups for which a service of the companion file replaces its weight. */
+  readonly notCountedBy?: ReadonlySet<string>;
+  /** Groups that use it, but whose entries another rule handles. */
+  readonly spokenForIn?: ReadonlySet<string>;
+}
+
+export interface Variant<One> {
+  /** Id of the agent. */
+  readonly id: string;
+  /** Of the node, kept by the agent. */
+  readonly attribute: string;
+  readonly definition: One;
+  /** The definitions of the nodes that have a file. */
+  readonly directives: readonly BoundDirective[];
+  readonly nodes: readonly string[];
+}
+
+/** The checks that the groups need, by their kind. */
+export type Checks = {
+  readonly scripts: readonly ObjectCheck<VrrpScript>[];
+  readonly links: readonly ObjectCheck<Definition>[];
+  readonly files: readonly ObjectCheck<TrackedFile>[];
+  readonly processes: readonly ObjectCheck<TrackedProcess>[];
+  readonly sessions: readonly ObjectCheck<BfdInstance>[];
+};
 
 /** The effect of a tracked object on one group on one node. */
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
@@ -189,4 +236,42 @@ export function rulesPerNode(
   const everywhere = [...nodes].every((node) => tracking.has(node));
   if (same && everywhere) return [{ effect: { ...first, from: effects.flatMap(({ from }) => from) } }];
   return effects.map((effect) => ({ effect, node: effect.node }));
+}
+
+/**
+ * Keepalived's table of weights: by how much an object changes a node's score, with its sign, and in which state of the
+ * object. While the state is unknown, the weight has no effect.
+ */
+export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
+  readonly score: LocationRule['score'];
+  readonly when: 'up' | 'down';
+} {
+  if (weight === 0) return { score: '-INFINITY', when: reverse ? 'up' : 'down' };
+  const sign = reverse ? -1 : 1;
+  return weight > 0 ? { score: weight * sign, when: 'up' } : { score: weight * sign, when: 'down' };
+}
+
+/** How much weights change a node's priority. */
+export function adjustmentOn(effects: readonly TrackEffect[], node: string) {
+  const sum = {
+    /** What never changes: the weights of BFD sessions that are always down, and of own interfaces, which must be up. */
+    constant: 0,
+    lowest: 0,
+    highest: 0,
+    /** The sum of all possible changes, without their signs. */
+    reach: 0,
+  };
+  for (const effect of effects) {
+    const { score, when } = conditionOf(effect);
+    if (effect.node !== node || score === '-INFINITY') continue;
+    const state = effect.isNeverUp ? 'down' : effect.isOwn ? 'up' : undefined;
+    const constant = when === state ? score : 0;
+    // The number in a file times its weight changes a priority by at most 253, up or down: beyond that it is FAULT, or limited.
+    const most = state ? 0 : effect.kind === 'file' ? 253 : Math.abs(score);
+    sum.constant += constant;
+    sum.lowest += constant - (effect.kind === 'file' || score < 0 ? most : 0);
+    sum.highest += constant + (effect.kind === 'file' || score > 0 ? most : 0);
+    sum.reach += most;
+  }
+  return sum;
 }

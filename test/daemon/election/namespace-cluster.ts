@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ClusterEvent, ObjectName } from '../../../src/keepalived/election/conditions.ts';
+import type { ClusterEvent, ObjectName } from '../../../src/keepalived/election.ts';
 import { BfdNeighbour } from './bfd-neighbour.ts';
 import { closeNamespace, inNamespace, namespace } from './namespace.ts';
 

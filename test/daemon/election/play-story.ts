@@ -1,13 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { after, type ClusterEvent, type Conditions } from '../../../src/keepalived/election/conditions.ts';
-import type { ElectionGroup, TrackedObject } from '../../../src/keepalived/election/contender.ts';
 import {
   activeNodesIn,
+  after,
+  type ClusterEvent,
+  type Conditions,
+  conditionsFor,
+  type ElectionGroup,
   type Masters,
   type Settled,
   settle,
-} from '../../../src/keepalived/election/settle.ts';
-import { conditionsFor } from '../../../src/keepalived/election/stopped-services.ts';
+  type TrackedObject,
+} from '../../../src/keepalived/election.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import type { NamespaceCluster } from './namespace-cluster.ts';
 

@@ -1,5 +1,4 @@
-import type { ClusterEvent } from '../../../src/keepalived/election/conditions.ts';
-import type { TrackedKind } from '../../../src/keepalived/election/contender.ts';
+import type { ClusterEvent, TrackedKind } from '../../../src/keepalived/election.ts';
 import { vrrpInstance } from '../../vrrp-instance.ts';
 
 export const dies = (node: string): ClusterEvent => ({ kind: 'dies', node });

@@ -1,4 +1,4 @@
-import { addressForms } from '../../../src/plan/address-forms.ts';
+import { addressForms } from '../../../src/plan/contents.ts';
 import type { TranslateOptions, Translation } from '../../../src/translation.ts';
 import { translateNodes } from '../../memory-tree.ts';
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { quoteForAnsible, quoteYaml } from '../../../src/emit/yaml-text.ts';
+import { quoteForAnsible, quoteYaml } from '../../../src/emit/escaped-text.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 import { readVariables } from './ansible-variables.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { allOperations } from '../../../src/emit/advertised-operations.ts';
+import { allOperations } from '../../../src/emit/cib.ts';
 import type { Constraint, Plan, Resource } from '../../../src/plan/plan.ts';
 import { elementsOf, pairsOf, parseXml, type XmlElement } from '../../xml.ts';
 

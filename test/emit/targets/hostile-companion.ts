@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { readCompanion } from '../../../src/companion/read-companion.ts';
+import { readCompanion } from '../../../src/companion/companion.ts';
 import type { Translation } from '../../../src/translation.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import { vrrpPair } from '../../vrrp-instance.ts';

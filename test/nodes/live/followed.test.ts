@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readCompanion } from '../../../src/companion/read-companion.ts';
+import { readCompanion } from '../../../src/companion/companion.ts';
 import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
 import { makeEmptyCluster } from '../harness/empty-cluster.ts';
 import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readCompanion } from '../../../src/companion/read-companion.ts';
+import { readCompanion } from '../../../src/companion/companion.ts';
 import type { TranslateOptions } from '../../../src/translation.ts';
 import { harnessFile } from '../harness/keeper-process.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';

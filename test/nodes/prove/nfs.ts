@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readCompanion } from '../../../src/companion/read-companion.ts';
+import { readCompanion } from '../../../src/companion/companion.ts';
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
 import { harnessFile } from '../harness/keeper-process.ts';

@@ -1,4 +1,4 @@
-import { readCompanion } from '../../../src/companion/read-companion.ts';
+import { readCompanion } from '../../../src/companion/companion.ts';
 import { bundleOf, deliverBundle, mustRun } from '../harness/bundle.ts';
 import {
   addressesOf,

@@ -4,7 +4,7 @@ import {
   type Conditions,
   happens,
   usualConditions,
-} from '../../../src/keepalived/election/conditions.ts';
+} from '../../../src/keepalived/election.ts';
 import { changesOf } from '../../../src/verify/scenarios.ts';
 import { type SimulatedStep, simulate } from '../../../src/verify/simulate.ts';
 import { translateNodes } from '../../memory-tree.ts';

@@ -1,12 +1,11 @@
-// Reads the file that is named and writes the processor's time of each stage in milliseconds: `reading.mjs` runs it.
-
 import { readFileSync } from 'node:fs';
-import { parse } from '../../../grammar/parse.ts';
-import { createLexer } from '../../../grammar/parser.ts';
+import { createLexer, parse } from '../../../grammar/parse.ts';
 import { readNode } from '../../../grammar/reader/read-node.ts';
 import { defaultRelease } from '../../../grammar/source/release.ts';
 import { understand } from '../../../src/keepalived/understand.ts';
 import { bind } from '../../../src/keepalived/words/bind.ts';
+
+// Reads the file that is named and writes the processor's time of each stage in milliseconds: `reading.mjs` runs it.
 
 const text = readFileSync(process.argv[2] ?? '', 'utf8');
 const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };

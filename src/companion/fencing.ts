@@ -1,0 +1,110 @@
+import type { Span } from '../../grammar/source/diagnostic.ts';
+import { type FenceKind, fenceKinds } from './choices.ts';
+import { parameters } from './parameters.ts';
+import {
+  byKind,
+  byName,
+  choice,
+  entries,
+  type Located,
+  list,
+  located,
+  made,
+  mapping,
+  named,
+  needed,
+  nodeName,
+  oneOrMore,
+  optional,
+  optionalList,
+  type Read,
+  resourceName,
+  type Shape,
+  text,
+  time,
+} from './shape.ts';
+
+export type CompanionFencing =
+  | { readonly kind: 'none'; readonly at: Span }
+  | {
+      readonly kind: 'devices';
+      readonly at: Span;
+      readonly devices: readonly FenceDevice[];
+      readonly levels: readonly FenceLevels[];
+    };
+
+export type FenceDevice = { readonly name: Located<string> } & Read<typeof device>;
+
+/** A node that a device can fence, and its name for the device, if that differs. */
+export interface FencedNode {
+  readonly node: Located<string>;
+  readonly plug?: string;
+}
+
+/** The devices of a node, level by level; those of one level must all succeed. */
+export interface FenceLevels {
+  readonly node: Located<string>;
+  readonly levels: readonly (readonly Located<string>[])[];
+}
+
+/** Pacemaker's lists of nodes and plugs are split at spaces, semicolons and colons. */
+const plug = text({
+  takes: 'a name without spaces, `;`, `:` and `\\`',
+  pattern: /^[^\s;:\\]+$/,
+  numbers: true,
+});
+
+const fencedNodes = byKind<readonly FencedNode[]>({
+  ...oneOrMore(made(located(text(nodeName)), (node): FencedNode => ({ node }))),
+  mapping: made(entries(nodeName, plug), (read) =>
+    read.map(({ name, value }) => ({ node: name, plug: value })),
+  ),
+});
+
+const device = mapping(
+  {
+    kind: optional(choice(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
+    agent: optional(
+      located(text({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ })),
+      'Any other agent, by its name: `fence_apc_snmp`.',
+    ),
+    nodes: needed(
+      fencedNodes,
+      'The node, or the list of nodes, that the device can fence; or each node with its name on the device: a plug, a virtual machine.',
+    ),
+    parameters: optionalList(parameters, "The agent's parameters; a password as a reference."),
+    delay: optional(
+      located(time),
+      'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
+    ),
+    monitor: optional(time, 'How often the cluster checks whether the device responds; default: 60s.'),
+  },
+  { oneOf: [['kind', 'agent']] },
+);
+
+const level = byKind(oneOrMore(located(text(resourceName))));
+
+const levels = made(entries(nodeName, list(level)), (read): readonly FenceLevels[] =>
+  read.map(({ name, value }) => ({ node: name, levels: value })),
+);
+
+const settings = mapping({
+  devices: needed(
+    byName(resourceName, named('device', 'A fencing device', device)),
+    'The devices, by names of your choice.',
+  ),
+  levels: optionalList(
+    levels,
+    'The devices to try for each node, one after the other; devices in an inner list must all succeed.',
+  ),
+});
+
+/** `none`, or the devices. */
+export const fencing: Shape<CompanionFencing> = byKind<CompanionFencing>({
+  scalar: made(choice(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: made(named('fencing', 'The fencing', settings), (read, { at }) => ({
+    kind: 'devices',
+    at,
+    ...read,
+  })),
+});

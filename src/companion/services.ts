@@ -1,0 +1,275 @@
+import { metaAttributes, type Parameter, parameters } from './parameters.ts';
+import {
+  byKind,
+  byName,
+  choice,
+  entries,
+  instanceName,
+  type Located,
+  line,
+  list,
+  located,
+  made,
+  mapping,
+  named,
+  needed,
+  oneOrMore,
+  optional,
+  optionalList,
+  path,
+  type Read,
+  resourceName,
+  type Shape,
+  text,
+  time,
+  wholeNumber,
+  yes,
+} from './shape.ts';
+
+/** Something that follows an instance, or runs on every node. */
+export interface Service {
+  readonly name: Located<string>;
+  readonly what: ServiceKind;
+  readonly place: ServicePlace;
+  readonly parameters: readonly Parameter[];
+  readonly operations: readonly ServiceOperation[];
+  readonly meta: readonly Parameter[];
+}
+
+export type ServicePlace =
+  | {
+      readonly kind: 'follows';
+      /** A vrrp_instance, or a vrrp_sync_group. */
+      readonly instance: Located<string>;
+      /** When it starts; NFS has both, and others start after the addresses by default. */
+      readonly start: 'before' | 'after';
+    }
+  | {
+      readonly kind: 'clone';
+      readonly after: readonly Located<string>[];
+      readonly neededBy: readonly NeededBy[];
+    };
+
+/** An instance that prefers nodes with the service by this score, or runs only there. */
+export interface NeededBy {
+  readonly instance: Located<string>;
+  readonly score: number | 'INFINITY';
+}
+
+export type ServiceKind =
+  | { readonly kind: 'agent'; readonly agent: Located<string> }
+  | { readonly kind: 'nginx'; readonly nginx: NginxService }
+  | { readonly kind: 'filesystem'; readonly filesystem: MountedFilesystem }
+  | { readonly kind: 'nfs'; readonly nfs: NfsService }
+  | { readonly kind: 'ganesha'; readonly ganesha: GaneshaService };
+
+export type NginxService = Read<typeof nginx>;
+export type MountedFilesystem = Read<typeof filesystem>;
+export type NfsService = Read<typeof nfs>;
+export type GaneshaService = Read<typeof ganesha>;
+export type NfsExport = NfsService['exports'][number];
+
+export interface ServiceOperation {
+  readonly name: 'monitor' | 'start' | 'stop';
+  readonly interval?: string;
+  readonly timeout?: string;
+  readonly onFail?: string;
+  /** OCF_CHECK_LEVEL of a deep monitor. */
+  readonly checkLevel?: number;
+}
+
+const filesystem = named(
+  'filesystem',
+  'A file system',
+  mapping({
+    device: needed(line, 'The block device, or another source that mount(8) accepts.'),
+    directory: needed(path, 'Where it is mounted.'),
+    type: needed(line, 'The type of the file system.'),
+    options: optional(line, 'Options of mount(8).'),
+  }),
+);
+
+const nfsExport = named(
+  'export',
+  'An export',
+  mapping({
+    directory: needed(path, 'The exported directory.'),
+    clients: needed(line, 'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.'),
+    options: optional(line, 'Options of exports(5).'),
+    fsid: optional(
+      located(text({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true })),
+      'Identifies the export to its clients, the same on all nodes; default: a unique number, usually the position in the list.',
+    ),
+  }),
+);
+
+const nfs = named(
+  'nfs',
+  'An NFS server',
+  mapping({
+    filesystem: optional(
+      filesystem,
+      'Mounted before the server starts; omit it if the data is on every node.',
+    ),
+    state: optional(
+      path,
+      'Where the server stores the locks of its clients; default: `nfsinfo` in the directory of the file system.',
+    ),
+    exports: needed(list(nfsExport), 'The exports, in this order.'),
+  }),
+);
+
+const ganesha = named(
+  'ganesha',
+  'An NFS server of nfs-ganesha',
+  mapping({
+    filesystem: optional(
+      filesystem,
+      'Mounted before the addresses start; omit it if the data is on every node.',
+    ),
+    state: optional(
+      path,
+      'Where the server stores which clients it has, so that they keep their locks when it moves; default: `ganesha` in the directory of the file system.',
+    ),
+  }),
+);
+
+const nginx = named(
+  'nginx',
+  'An nginx',
+  mapping({
+    configuration: optional(path, 'The configuration file; default: /etc/nginx/nginx.conf.'),
+    status: optional(line, 'The URL of a status page, which is checked every 30 s.'),
+    program: optional(path, 'The program; default: /usr/sbin/nginx.'),
+  }),
+);
+
+const operation = named(
+  'operation',
+  'An operation',
+  mapping({
+    interval: optional(time, 'How often it runs; for monitor.'),
+    timeout: optional(time, 'How long it may take.'),
+    'on-fail': optional(
+      choice(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
+      'What the cluster does if the operation fails.',
+    ),
+    'check-level': optional(
+      wholeNumber(0, 100),
+      'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
+    ),
+  }),
+);
+
+const operationNamed = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
+  made(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+    name,
+    ...times,
+    ...(onFail && { onFail }),
+    ...(checkLevel !== undefined && { checkLevel }),
+  }));
+
+const { scalar: oneMonitor, list: monitors } = oneOrMore(operationNamed('monitor'));
+
+/** The operations of a service. */
+const operations: Shape<readonly ServiceOperation[]> = named(
+  'operations',
+  'The operations',
+  made(
+    mapping({
+      monitor: optionalList(
+        byKind({ mapping: oneMonitor, list: monitors }),
+        'One, or a list of several with different intervals.',
+      ),
+      start: optional(operationNamed('start'), 'The start.'),
+      stop: optional(operationNamed('stop'), 'The stop.'),
+    }),
+    ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
+  ),
+);
+
+const instance = located(text(instanceName));
+const neededAlways = made(instance, (name): NeededBy => ({ instance: name, score: 'INFINITY' }));
+
+const shape = mapping(
+  {
+    follows: optional(
+      instance,
+      'The vrrp_instance or vrrp_sync_group with whose addresses it runs: it becomes a member of their group.',
+    ),
+    clone: optional(yes, 'The service runs on every node.'),
+    agent: optional(
+      located(
+        text({
+          takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
+          pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
+        }),
+      ),
+      'The resource agent, with its class.',
+    ),
+    nginx: optional(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
+    filesystem: optional(filesystem, 'A file system that is mounted on the node with the addresses.'),
+    nfs: optional(nfs, 'An NFS server: file system, server and exports start before the addresses.'),
+    ganesha: optional(
+      ganesha,
+      'An NFS server of nfs-ganesha, which starts after the addresses and stops before them; /etc/ganesha/ganesha.conf has its exports.',
+    ),
+    start: optional(
+      choice(['before', 'after']),
+      'Before or after the addresses; default: after, a file system before.',
+    ),
+    after: optionalList(
+      byKind(oneOrMore(instance)),
+      'Clones and instances that start before this clone if they start at the same time.',
+    ),
+    'needed-by': optionalList(
+      byKind({
+        ...oneOrMore(neededAlways),
+        mapping: made(entries(instanceName, wholeNumber(1, 253, 'INFINITY')), (all): readonly NeededBy[] =>
+          all.map(({ name, value }) => ({ instance: name, score: value })),
+        ),
+      }),
+      'Instances that run only on nodes where this clone runs; or each instance with the weight that a running clone adds to the node.',
+    ),
+    parameters: optionalList(parameters, "The agent's parameters."),
+    operations: optionalList(operations, 'Intervals and timeouts of the monitor, start and stop operations.'),
+    meta: optionalList(
+      metaAttributes,
+      'Meta attributes of the resource: `migration-threshold`, `resource-stickiness`.',
+    ),
+  },
+  {
+    oneOf: [
+      ['follows', 'clone'],
+      ['agent', 'nginx', 'filesystem', 'nfs', 'ganesha'],
+    ],
+    excludes: {
+      clone: ['start', 'filesystem', 'nfs', 'ganesha'],
+      follows: ['after', 'needed-by'],
+      nfs: ['start', 'parameters', 'operations', 'meta'],
+      ganesha: ['start', 'parameters', 'operations', 'meta'],
+    },
+  },
+);
+
+const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
+  const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user, ...others } = read;
+  const { follows, start, after, ...rest } = others;
+  const { 'needed-by': neededBy, clone: _, ...common } = rest;
+  const what: ServiceKind | undefined =
+    (agent && { kind: 'agent', agent }) ??
+    (web && { kind: 'nginx', nginx: web }) ??
+    (disk && { kind: 'filesystem', filesystem: disk }) ??
+    (server && { kind: 'nfs', nfs: server }) ??
+    (user && { kind: 'ganesha', ganesha: user });
+  const place: ServicePlace = follows
+    ? { kind: 'follows', instance: follows, start: start ?? (disk || server || user ? 'before' : 'after') }
+    : { kind: 'clone', after, neededBy };
+  return what && { what, place, ...common };
+});
+
+/** The services, by names that the user chooses. */
+export const services: Shape<readonly Service[]> = byName(
+  resourceName,
+  named('service', 'A service', service),
+);

@@ -1,0 +1,239 @@
+import type { Word } from '../../../grammar/ast/nodes.ts';
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { keepalivedFindings } from '../findings.ts';
+import { mistakeFindings } from '../mistakes/findings.ts';
+import type { NodeConfiguration } from '../node-configuration.ts';
+import {
+  argumentOf,
+  type BoundDirective,
+  childrenNamed,
+  entriesOf,
+  sourceText,
+  walkBound,
+} from '../words/bound-directive.ts';
+import { dropEntry, dropOption } from '../words/entry-words.ts';
+import { type ReadingLog, readSecondsMs, readSecondsWordMs, usedValue } from '../words/reading-log.ts';
+import type { VirtualAddress } from './virtual-address.ts';
+import type { VrrpInstance } from './vrrp-instance.ts';
+
+/** How long a link must be down or up before Keepalived reacts. */
+interface LinkDelay {
+  readonly interface: string;
+  readonly downMs: number;
+  readonly upMs: number;
+  readonly from: BoundDirective;
+}
+
+/** Says what Keepalived does not use of the settings of interfaces at the top level, which the cluster has no use for. */
+export function checkInterfaceSettings(
+  blocks: readonly BoundDirective[],
+  instances: readonly VrrpInstance[],
+  log: ReadingLog,
+): void {
+  const root = { children: blocks };
+  for (const delay of readLinkDelays(entriesOf(root, 'interface_up_down_delays'), log))
+    checkDelay(delay, instances, log);
+  checkGarpGroups(childrenNamed(root, 'garp_group'), log);
+  for (const entry of entriesOf(root, 'linkbeat_interfaces')) checkLinkbeat(entry, log);
+  log.flag(root, 'linkbeat_use_polling');
+}
+
+/**
+ * A delay must be shorter than the time in which an instance on the interface misses its adverts: Keepalived shortens one that
+ * is not, and has none if a single missed advert is enough.
+ */
+function checkDelay(delay: LinkDelay, instances: readonly VrrpInstance[], log: ReadingLog): void {
+  const longest = Math.max(delay.downMs, delay.upMs);
+  const isTooLong = instances.some(({ interface: own, downTimerAdverts, advertIntervalMs }) => {
+    const missed = (downTimerAdverts.value - 1) * advertIntervalMs.value;
+    return own.value === delay.interface && longest > 0 && longest >= missed;
+  });
+  const reason = 'an instance there would take over earlier, so Keepalived shortens it';
+  if (isTooLong) dropOption(log, delay.from, 'a delay', reason);
+}
+
+/** Of several entries for one interface the last is used. */
+function readLinkDelays(entries: readonly BoundDirective[], log: ReadingLog): LinkDelay[] {
+  const delays = new Map<string, LinkDelay>();
+  for (const from of entries) {
+    const [name, down, up, surplus] = from.directive.words;
+    const time = (text = '0') => usedValue(readSecondsWordMs(text, 0, 255_000));
+    const [downMs, upMs] = [time(down?.value), time(up?.value)];
+    if (!down) dropEntry(log, from, 'entry', 'no time is given');
+    else if (downMs === undefined || upMs === undefined)
+      dropEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
+    else {
+      if (surplus) dropOption(log, from, surplus.value, 'a third time');
+      delays.set(name.value, { interface: name.value, downMs, upMs, from });
+    }
+  }
+  return [...delays.values()];
+}
+
+/** One limit for the messages of several interfaces. An interface belongs to the first group that names it. */
+function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): void {
+  const taken = new Set<string>();
+  for (const block of blocks) {
+    const times = ['garp_interval', 'gna_interval'].map(
+      (keyword) => log.last<number | undefined>(block, keyword, undefined, readSecondsMs).value,
+    );
+    if (times.every((time) => time === undefined)) {
+      log.say(block, keepalivedFindings.definitionRemoved, {
+        fate: 'Keepalived removes a garp_group without a time.',
+        summary: 'a garp_group without garp_interval and gna_interval is removed',
+        detail: 'Keepalived reports it and sends without delays on its interfaces.',
+        help: 'give it garp_interval, or delete it',
+      });
+      continue;
+    }
+    const list = entriesOf(block, 'interfaces').flatMap(({ directive }) => directive.words);
+    const single = childrenNamed(block, 'interface').map((line) => argumentOf(line));
+    const names = [...single, ...list.map(({ value }) => value)];
+    const interfaces = names.filter((name) => !taken.has(name));
+    for (const name of interfaces) taken.add(name);
+    if (interfaces.length < names.length)
+      dropOption(log, block, 'an interface of this garp_group', 'another garp_group has it');
+  }
+}
+
+/** An interface whose link is asked for again and again. */
+function checkLinkbeat(from: BoundDirective, log: ReadingLog): void {
+  const [, word, surplus] = from.directive.words;
+  const odd = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
+  if (odd) dropOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
+}
+
+/** Names of interfaces that look right and are not: as `ip` prints them, or with a letter of another alphabet. */
+export function copiedInterfaces(directives: readonly BoundDirective[]): Diagnostic[] {
+  return [...walkBound(directives)]
+    .filter(({ verdict }) => !verdict)
+    .flatMap(interfaceWords)
+    .flatMap(copied);
+}
+
+const keywords = new Set([
+  'interface',
+  'lvs_sync_daemon_interface',
+  'lvs_sync_daemon',
+  'default_interface',
+  'bind_if',
+]);
+const options = new Set(['dev', 'oif', 'iif']);
+
+/** The words of a line that name an interface. */
+function interfaceWords({ kind, spec, directive }: BoundDirective): Word[] {
+  const { words } = directive;
+  const [head, first] = words;
+  if (kind === 'keyword') return first && keywords.has(head.value) ? [first] : [];
+  if (spec?.keyword === 'track_interface') return [head];
+  return words.filter((_, index) => options.has(words[index - 1]?.value ?? ''));
+}
+
+function copied(word: Word): Diagnostic | [] {
+  const { value, span: at } = word;
+  const [, name] = /^([^@]+)@[^@]+$/.exec(value) ?? [];
+  const latin = name === undefined ? inLatin(value) : undefined;
+  const meant = name ?? latin?.text;
+  if (meant === undefined) return [];
+  return report(latin ? mistakeFindings.hiddenCharacter : mistakeFindings.foreignPunctuation, {
+    summary: latin ? `'${value}' contains ${latin.letter}` : `the name of the interface ${value} is ${meant}`,
+    detail: latin
+      ? 'Keepalived finds no interface of this name: the letter only looks like a Latin one.'
+      : 'Keepalived finds no interface of this name: `ip` prints @ and the interface behind it.',
+    at,
+    help: `write ${meant}`,
+    suggestion: { at, text: sourceText(word) && meant },
+  });
+}
+
+/** Letters of other alphabets, each with the Latin one that looks the same. */
+const lookalikes = new Map(
+  ['аa', 'еe', 'оo', 'рp', 'сc', 'хx', 'уy', 'іi', 'ѕs', 'јj', 'һh', 'ԁd', 'οo', 'νv', 'ıi'].map((pair) => {
+    const [other = '', latin = ''] = pair;
+    return [other, latin];
+  }),
+);
+
+/** Undefined where a letter has no such look, or all are of the other alphabet: then the name is meant. */
+function inLatin(word: string): { readonly text: string; readonly letter: string } | undefined {
+  const letter = [...word].find((sign) => lookalikes.has(sign));
+  const text = [...word].map((sign) => lookalikes.get(sign) ?? sign).join('');
+  if (letter === undefined || !/^[ -~]+$/.test(text) || !/[a-z]/i.test(word)) return undefined;
+  const code = (letter.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+  return { text, letter: `a letter of another alphabet: ${letter} (U+${code})` };
+}
+
+/** The interface that Keepalived makes for an instance with use_vmac or use_ipvlan. */
+export interface MadeInterface {
+  readonly kind: 'vmac' | 'ipvlan';
+  readonly name: string;
+  /** Lower case, with colons; absent for an ipvlan. */
+  readonly mac?: string;
+  /** The base interface. */
+  readonly base: string;
+}
+
+/**
+ * By instance, in the order of the file, on which the names depend: the first one is `vrrp.51`; one of IPv6 that finds this
+ * taken is `vrrp6.51`, and others are `vrrp1.51` and so on (seen with 2.2.7). An interface of the host's own with such a
+ * name is not known here.
+ */
+export function virtualInterfacesOf({
+  instances,
+  globals,
+}: NodeConfiguration): ReadonlyMap<VrrpInstance, MadeInterface> {
+  const taken = new Set(instances.flatMap(({ virtualInterface }) => virtualInterface?.name ?? []));
+  const made = new Map<VrrpInstance, MadeInterface>();
+  for (const instance of instances) {
+    const { virtualInterface, interface: own, virtualRouterId } = instance;
+    if (!virtualInterface || own.value === undefined) continue;
+    const { kind } = virtualInterface;
+    const name = virtualInterface.name ?? freeName(globals.vmacPrefix.value, instance, taken);
+    taken.add(name);
+    const octets = virtualInterface.mac ?? [0, 0, 0x5e, 0, instance.family === 'ipv4' ? 1 : 2];
+    const mac = macText(octets, virtualRouterId.value);
+    made.set(instance, { kind, name, base: own.value, ...(kind === 'vmac' && { mac }) });
+  }
+  return made;
+}
+
+/** Of five octets the virtual router id is the sixth. */
+export function macText(octets: readonly number[], virtualRouterId: number): string {
+  return [...octets, virtualRouterId]
+    .slice(0, 6)
+    .map((octet) => octet.toString(16).padStart(2, '0'))
+    .join(':');
+}
+
+function freeName(prefix: string, instance: VrrpInstance, taken: ReadonlySet<string>): string {
+  const id = instance.virtualRouterId.value;
+  const first = instance.family === 'ipv6' ? ['', '6'] : [''];
+  const free = first.map((mark) => `${prefix}${mark}.${id}`).find((name) => !taken.has(name));
+  if (free !== undefined) return free;
+  let number = 1;
+  while (taken.has(`${prefix}${number}.${id}`)) number++;
+  return `${prefix}${number}.${id}`;
+}
+
+/** Whether an address is on the interface made for its instance: `dev` with the base interface changes nothing (seen with 2.2.7). */
+export function isOnMadeInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
+  return device === undefined || device === own.value;
+}
+
+/**
+ * The interfaces, other than its own, whose loss puts an instance into FAULT without any track_interface: those of its addresses,
+ * and of its routes and rules that are tracked. A nexthop's is not (measured with 2.2.7).
+ */
+export function dependedLinks({ addresses, virtualRoutes, virtualRules }: VrrpInstance) {
+  return [
+    ...addresses.map(({ device, noTrack, from }) => ({ tracked: !noTrack, names: [device], from })),
+    ...virtualRoutes.map(({ device, tracked, from }) => ({ tracked, names: [device], from })),
+    ...virtualRules.map(({ incomingInterface, outgoingInterface, tracked, from }) => ({
+      tracked,
+      names: [incomingInterface, outgoingInterface],
+      from,
+    })),
+  ].flatMap(({ tracked, names, from }) =>
+    names.flatMap((name) => (tracked && name !== undefined ? [{ name, from }] : [])),
+  );
+}

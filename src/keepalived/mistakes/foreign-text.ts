@@ -1,0 +1,367 @@
+import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
+import type { NodeText } from '../../../grammar/reader/read-node.ts';
+import {
+  type Diagnostic,
+  type Note,
+  report,
+  type Span,
+  spanBetween,
+} from '../../../grammar/source/diagnostic.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import { type BoundDirective, indentOf, sourceText, stretch, walkBound } from '../words/bound-directive.ts';
+import { mistakeFindings } from './findings.ts';
+
+/** What Git writes; the third one only with merge.conflictStyle diff3. */
+const marks = { '<<<<<<<': 'start', '|||||||': 'base', '=======': 'middle', '>>>>>>>': 'end' } as const;
+type Mark = (typeof marks)[keyof typeof marks];
+
+function markOf({ directive }: BoundDirective): Mark | undefined {
+  const [{ value, quoted }] = directive.words;
+  return !quoted && Object.hasOwn(marks, value) ? marks[value as keyof typeof marks] : undefined;
+}
+
+/** One message for each conflict, from its first mark to its last. A lone mark is one too, but for a line of =. */
+export function mergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
+  const found = [...walkBound(directives)].flatMap((bound) => {
+    const mark = markOf(bound);
+    return mark ? [{ mark, at: bound.directive.span }] : [];
+  });
+  const conflicts: { mark: Mark; at: Span }[][] = [];
+  for (const conflict of found) {
+    if (conflict.mark === 'start' || conflicts.length === 0) conflicts.push([]);
+    conflicts.at(-1)?.push(conflict);
+  }
+  return conflicts.flatMap((conflict) =>
+    conflict.some(({ mark }) => mark === 'start' || mark === 'end') ? [conflictMessage(conflict)] : [],
+  );
+}
+
+function conflictMessage(conflict: readonly { mark: Mark; at: Span }[]): Diagnostic {
+  const [first, ...others] = conflict;
+  if (!first) throw new Error('a conflict without a mark');
+  const last = others.at(-1) ?? first;
+  const texts: Record<Mark, string> = {
+    start: 'it starts here',
+    base: 'from here on: the common original',
+    middle: 'from here on: the other version',
+    end: 'it ends here',
+  };
+  const notes: Note[] = others.map(({ mark, at }) => ({ text: texts[mark], at }));
+  return report(mistakeFindings.mergeConflict, {
+    summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
+    detail:
+      'Keepalived reports only the marks, as unknown words. If both versions have a keyword, it usually uses the last line; entries of lists add up.',
+    at: first.at.file === last.at.file ? spanBetween(first.at, last.at) : first.at,
+    notes,
+    help: 'keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>',
+  });
+}
+
+/** Signs that mean something elsewhere and nothing in keepalived.conf. One message a line: the first that is found. */
+export function foreignSigns(directives: readonly BoundDirective[]): Diagnostic[] {
+  return [...walkBound(directives)].flatMap((bound) =>
+    markOf(bound)
+      ? []
+      : (typographicQuotes(bound) ??
+        hiddenSign(bound) ??
+        singleQuotes(bound) ??
+        commentSign(bound) ??
+        equalsSign(bound) ??
+        commas(bound) ??
+        lastSign(bound) ??
+        listDash(bound) ??
+        []),
+  );
+}
+
+const openers = /^[“”„‟«‘’‚‛]/;
+const closers = /[“”‟»‘’‛];?$/;
+
+function typographicQuotes({ directive }: BoundDirective): Diagnostic | undefined {
+  const { words } = directive;
+  const first = words.findIndex(({ value, quoted }) => !quoted && openers.test(value));
+  if (first < 0) return undefined;
+  const closer = words.findLastIndex(({ value }, index) => index >= first && closers.test(value));
+  const found = stretch(directive, first, closer < 0 ? first : closer);
+  const inner = found?.text.replace(openers, '').replace(closers, '');
+  const isSure = closer >= 0 && inner !== undefined && !/["“”„‟«»]/.test(inner);
+  const sign = words[first]?.value.slice(0, 1) ?? '';
+  const at = found?.at ?? words[first]?.span ?? directive.span;
+  return report(mistakeFindings.typographicQuotes, {
+    summary: `${sign} is not a quote to Keepalived`,
+    detail: `Keepalived knows only ": ${sign} is part of the word, and spaces after it separate words.`,
+    at,
+    help: 'write straight quotes',
+    suggestion: { at, text: isSure ? `"${inner}"` : undefined },
+  });
+}
+
+function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
+  const isScript = bound.kind === 'keyword' && bound.spec?.type === 'script';
+  for (const [index, word] of bound.directive.words.entries()) {
+    const found = word.quoted && !isScript ? undefined : hiddenCharacters(word.value);
+    // A byte order mark has a message of its own.
+    const isMark = word.span.line === 1 && word.span.column === 1 && word.value.startsWith('\uFEFF');
+    if (!found || isMark) continue;
+    const run = word.quoted ? undefined : hiddenRun(bound.directive, index);
+    const { meant } = (run && hiddenCharacters(run.text)) ?? found;
+    const text = index === 0 ? meant.replace(/^([\w-]+)[:=](?=.)/, '$1 ') : meant;
+    return report(mistakeFindings.hiddenCharacter, {
+      summary: `'${word.value}' contains ${found.name}`,
+      detail: 'Keepalived treats it as a letter: it does not separate words, and changes the word.',
+      at: word.span,
+      help: 'type the word again',
+      suggestion: { at: run?.at ?? word.span, text: sourceText(word) && (word.quoted ? `"${text}"` : text) },
+    });
+  }
+  return undefined;
+}
+
+/** The words from this one on that all have such characters: an indentation copied from a web page is several. */
+function hiddenRun(directive: Directive, first: number) {
+  const isPlain = ({ value, quoted }: Word) => quoted || hiddenCharacters(value) === undefined;
+  const behind = directive.words.findIndex((word, index) => index > first && isPlain(word));
+  return stretch(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
+}
+
+function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+  const { words } = directive;
+  if (kind === 'keyword' && (!spec || spec.type === 'script')) return undefined;
+  const first = words.findIndex(({ value, quoted }) => !quoted && value.startsWith("'"));
+  if (first < 0) return undefined;
+  const closer = words.findIndex(
+    ({ value }, index) => index >= first && /.'$/.test(index === first ? value : `.${value}`),
+  );
+  const found = stretch(directive, first, closer < 0 ? first : closer);
+  const inner = found?.text.slice(1, -1) ?? '';
+  const isSure = found !== undefined && closer >= 0 && !/['"]/.test(inner);
+  const text = /^[^\s#!{}]+$/.test(inner) ? inner : `"${inner}"`;
+  const at = found?.at ?? words[first]?.span ?? directive.span;
+  return report(mistakeFindings.singleQuotes, {
+    summary: `the single quotes are part of the value: ${found?.text ?? words[first]?.value}`,
+    detail: 'Outside script strings Keepalived does not remove them.',
+    at,
+    help: 'write double quotes, or none',
+    suggestion: { at, text: isSure ? text : undefined },
+  });
+}
+
+function commentSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+  const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
+  const word = directive.words[index];
+  // Behind the value of a keyword it is a surplus word.
+  if (!word || (kind === 'keyword' && (index > 0 || !verdict))) return undefined;
+  return punctuation(
+    word.span,
+    `${word.value.slice(0, 2)} does not start a comment`,
+    'a comment starts with # or !',
+    word.value.startsWith('//') ? word.value.replace(/^\/+/, '#') : undefined,
+  );
+}
+
+function equalsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+  const [head, second, third] = directive.words;
+  if (kind === 'entry') return undefined;
+  const help = 'write the keyword, a space and the value';
+  const glued = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
+  if (verdict?.kind === 'unknown' && glued) {
+    const rest = glued[2] ?? '';
+    // Where the value follows as a word of its own the sign alone goes.
+    const isTouched = second?.span.column === head.span.endColumn;
+    const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
+    const sign = head.value[glued[1]?.length ?? 0] ?? '=';
+    const isSecret = /pass/i.test(glued[1] ?? '') && rest !== '';
+    return punctuation(head.span, `'${sign}' is part of the word here`, help, isSecret ? undefined : text);
+  }
+  if (!second?.value.startsWith('=') || second.quoted) return undefined;
+  const value = second.value === '=' ? third && sourceText(third) : second.value.slice(1);
+  const end = second.value === '=' && third ? third : second;
+  const at = second.span.line === end.span.endLine ? spanBetween(second.span, end.span) : second.span;
+  return punctuation(at, `Keepalived reads '=' as the value of ${head.value}`, help, value);
+}
+
+function commas({ kind, directive }: BoundDirective): Diagnostic | undefined {
+  const { words } = directive;
+  if (!words.some(({ value, quoted }) => !quoted && value.includes(','))) return undefined;
+  const last = words.length - 1;
+  if (kind === 'keyword') {
+    const word = words[last];
+    if (!word || word.quoted || !/[^,],$/.test(word.value) || last === 0) return undefined;
+    return punctuation(
+      word.span,
+      `the comma is part of '${word.value}'`,
+      'remove the comma',
+      word.value.slice(0, -1),
+    );
+  }
+  const found = stretch(directive, 0, last);
+  const parts = (found?.text ?? '').split(',').flatMap((part) => part.trim() || []);
+  const at = found?.at ?? directive.span;
+  return punctuation(
+    at,
+    parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
+    parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
+    found ? parts.join(`\n${indentOf(at)}`) : undefined,
+  );
+}
+
+function lastSign({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+  const word = directive.words.at(-1);
+  if (!word || word.quoted || !word.value.endsWith(';')) return undefined;
+  const isAlone = word.value === ';' && directive.words.length > 1;
+  // A surplus word after a value has no effect, and a shell line has a message of its own.
+  if (kind === 'keyword' && (spec?.type === 'script' ? directive.words.length === 2 : isAlone))
+    return undefined;
+  return punctuation(
+    word.span,
+    word.value === ';' ? "';' has no meaning here" : `the ; is part of '${word.value}'`,
+    'remove it',
+    sourceText(word) === undefined ? undefined : word.value.replace(/;+$/, ''),
+  );
+}
+
+function listDash({ kind, directive }: BoundDirective): Diagnostic | undefined {
+  const [head, second] = directive.words;
+  if (kind !== 'entry' || head.value !== '-' || !second) return undefined;
+  const found = stretch(directive, 0, directive.words.length - 1);
+  const text = found?.text.replace(/^-[ \t]+/, '');
+  return punctuation(found?.at ?? head.span, "Keepalived reads '-' as the entry", 'remove the dash', text);
+}
+
+function punctuation(at: Span, summary: string, help: string, text: string | undefined): Diagnostic {
+  const detail = 'Keepalived treats such a sign as a letter.';
+  return report(mistakeFindings.foreignPunctuation, { summary, detail, at, help, suggestion: { at, text } });
+}
+
+/** Blanks to the eye that separate nothing. */
+const blanks = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
+/** Nothing to the eye. */
+const invisible = /[\u00ad\u200b-\u200f\u2060\ufeff]/g;
+const fullWidth = /[\uff01-\uff5e]/;
+
+const names: Readonly<Record<string, string>> = {
+  '\u00a0': 'a no-break space',
+  '\u3000': 'an ideographic space',
+  '\u200b': 'a zero-width space',
+  '\u00ad': 'a soft hyphen',
+  '\ufeff': 'a byte order mark',
+};
+
+/** What a word with such characters was probably meant to be, and the name of the first; undefined for a word without. */
+function hiddenCharacters(word: string): { name: string; meant: string } | undefined {
+  const seen = word.replace(blanks, ' ').replace(invisible, '');
+  const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
+  // Full-width signs are at home in names in Chinese or Japanese: only what is ASCII otherwise is meant to be ASCII.
+  const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
+  if (meant === word) return undefined;
+  const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
+    fullWidth.exec(word) ?? [''];
+  const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+  const kind = fullWidth.test(character)
+    ? `the full-width ${character}`
+    : character.search(blanks) === 0
+      ? 'a space that does not separate words'
+      : 'an invisible character';
+  return { name: `${names[character] ?? kind} (U+${code})`, meant };
+}
+
+interface Found {
+  readonly file: string;
+  /** From 0. */
+  readonly line: number;
+  readonly column: number;
+  readonly text: string;
+}
+
+/** What makes a text something else than a keepalived.conf: then this is all there is to say of it. */
+export function notAConfiguration(
+  { sources }: NodeText,
+  node: string,
+  isWhole: boolean,
+): Diagnostic | undefined {
+  const lines = [...sources].flatMap(([file, text]) =>
+    mayBeOther.test(text) ? text.split('\n').map((line, index) => ({ file, index, line })) : [],
+  );
+  const find = (sign: RegExp): Found | undefined => {
+    for (const { file, index, line } of lines) {
+      // Keepalived reads no more of a line at a time.
+      const [all, before = '', text] = sign.exec(line.slice(0, 1000)) ?? [];
+      if (all !== undefined && text !== undefined)
+        return { file, line: index, column: before.length + 1, text };
+    }
+    return undefined;
+  };
+  for (const [language, sign] of languages) {
+    const found = find(sign);
+    if (found) return template(found, language, node);
+  }
+  const hasOwn = !isWhole || [...sources.values()].some((text) => ownDefinition.test(text));
+  const ofEnvironment = hasOwn ? undefined : find(variable);
+  if (ofEnvironment) return template(ofEnvironment, ofShell, node);
+  const copied = lines.some(({ line }) => /^\s*vrrp_instance\b/.test(line)) ? undefined : find(copiedSign);
+  return copied && copy(copied, node);
+}
+
+const ofShell = 'envsubst or a shell';
+
+const mayBeOther = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
+
+/**
+ * What is before a sign: neither a comment nor quotes, no command, which may have braces of its own, and no router_id, which
+ * may be any text.
+ */
+const before =
+  '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
+
+const languages: readonly (readonly [string, RegExp])[] = [
+  ['ERB', new RegExp(`${before}(<%.*)`)],
+  ['Jinja', new RegExp(`${before}(\\{%.*%\\})`)],
+  [
+    'Go',
+    new RegExp(
+      `${before}(\\{\\{-?\\s*(?:[.$]|(?:if|range|end|with|else|define|template)\\b|\\w+\\s+").*\\}\\})`,
+    ),
+  ],
+  ['Jinja', new RegExp(`${before}(\\{\\{.*\\}\\})`)],
+];
+
+/** A variable of a shell: in braces anywhere, without them only as a whole value. */
+const variable = new RegExp(
+  `${before}(\\$\\{[A-Za-z]\\w*(?::?[-=?+][^}]*)?\\}|(?<=^\\s*(?:\\w+\\s+)?)\\$[A-Za-z]\\w*(?=(?:/\\d+)?\\s*$))`,
+);
+
+/** Who defines names for Keepalived knows that the others are not replaced: these have a message of their own. */
+const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
+
+/** What screens, mails and comparisons put before each line: numbers, +, >, | or the name of the file. */
+const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
+
+function template(found: Found, language: string, node: string): Diagnostic {
+  const { file } = found;
+  const rendered = `/tmp/${node}.conf`;
+  const commands: Readonly<Record<string, string>> = {
+    Jinja: `ansible ${quoteText(node)} -c local -m template -a ${quoteText(`src=${file} dest=${rendered}`)}`,
+    [ofShell]: `envsubst < ${quoteText(file)} > ${quoteText(rendered)}, with its variables in the environment`,
+  };
+  const command = commands[language];
+  return report(mistakeFindings.template, {
+    summary: `${file} is a template that has not been rendered (${language})`,
+    detail: 'Keepalived would read its signs as keywords and values.',
+    at: placeOf(found),
+    help: `give the rendered file, as it is in /etc/keepalived on ${node}${command ? `; to render it: ${command}` : ''}`,
+  });
+}
+
+function copy(found: Found, node: string): Diagnostic {
+  const sign = found.text.trim();
+  return report(mistakeFindings.copiedText, {
+    summary: `${found.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,
+    detail: `Keepalived reads '${sign}' as the keyword, and knows no line of the file.`,
+    at: placeOf(found),
+    help: `copy the file itself: scp ${quoteText(`${node}:/etc/keepalived/keepalived.conf`)} ${quoteText(`${node}.conf`)}`,
+  });
+}
+
+function placeOf({ file, line, column, text }: Found) {
+  return { file, line: line + 1, column, endLine: line + 1, endColumn: column + text.trimEnd().length };
+}

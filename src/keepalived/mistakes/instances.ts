@@ -1,0 +1,340 @@
+import type { ConfigurationAst, Directive, Statement } from '../../../grammar/ast/nodes.ts';
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { keepalivedFindings } from '../findings.ts';
+import { unicastKeywords } from '../instances/vrrp-instance.ts';
+import type { VrrpInstance } from '../node-configuration.ts';
+import {
+  argumentOf,
+  argumentSpan,
+  type BoundDirective,
+  childrenNamed,
+  indentOf,
+  sourceText,
+  stretch,
+  walkBound,
+} from '../words/bound-directive.ts';
+import { parseIpAddress } from '../words/ip-address.ts';
+import { mistakeFindings } from './findings.ts';
+
+/** Lines of an instance that do something else than they say. */
+export function instanceMistakes(instance: VrrpInstance): Diagnostic[] {
+  return [
+    interfaceName(instance),
+    preemptionWords(instance),
+    roundedInterval(instance),
+    authentication(instance),
+    unicastWithoutPeers(instance),
+    ownInterface(instance),
+  ].flat();
+}
+
+/** A name that no interface has. Whether one exists is not in the file, but these do nowhere. */
+function interfaceName(instance: VrrpInstance): Diagnostic | [] {
+  const line = childrenNamed(instance.directive, 'interface').at(-1);
+  const name = line ? argumentOf(line) : '';
+  const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
+  const isAddress = parseIpAddress(name.split('/', 1)[0] ?? '') !== undefined;
+  // The kernel accepts such a name, but it is not used in practice.
+  const hasSign = /[;,]$|^=|^['“‘].*['”’]$/.test(name);
+  if (!line || (alias === undefined && !isAddress && !hasSign)) return [];
+  const help = isAddress
+    ? `name the interface instead: \`ip -br addr\` shows which one has ${name}`
+    : 'name the interface; an alias is a label: write `label` after the address';
+  return report(keepalivedFindings.fatalValue, {
+    summary: `${name} is ${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
+    detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
+    at: argumentSpan(line),
+    help: hasSign ? 'name an interface of the network' : help,
+    suggestion: { at: argumentSpan(line), text: alias },
+  });
+}
+
+/** `nopreempt off` is nopreempt: neither keyword takes a value. */
+function preemptionWords({ directive }: VrrpInstance): Diagnostic[] {
+  return childrenNamed(directive, 'nopreempt', 'preempt').flatMap((line) => {
+    const [keyword, word] = line.directive.words;
+    if (!word || !/^(?:off|no|false|0|on|yes|true|1)$/i.test(word.value)) return [];
+    const isNo = /^(?:off|no|false|0)$/i.test(word.value);
+    const meant = isNo ? (keyword.value === 'preempt' ? 'nopreempt' : 'preempt') : keyword.value;
+    const text = sourceText(word);
+    return report(keepalivedFindings.surplusWords, {
+      summary: `'${word.value}' after ${keyword.value} is ignored`,
+      detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
+      at: line.directive.span,
+      help: isNo ? `if it was meant to be off, write ${meant}` : 'remove the word',
+      suggestion: text === undefined ? undefined : { at: line.directive.span, text: meant },
+    });
+  });
+}
+
+function roundedInterval({ advertIntervalMs, version }: VrrpInstance): Diagnostic | [] {
+  const { from, value } = advertIntervalMs;
+  if (!from || version.value !== 2) return [];
+  const given = Number(argumentOf(from));
+  if (!(given > 0) || given * 1000 === value) return [];
+  const seconds = value / 1000;
+  return report(keepalivedFindings.valueNotUsed, {
+    summary: `advert_int ${argumentOf(from)} is ${seconds} in VRRP version 2`,
+    detail: `Version 2 has whole seconds: Keepalived reports it and uses ${seconds}. Failover then takes longer than intended.`,
+    at: argumentSpan(from),
+    help: `write ${seconds}, or use version 3 on all nodes`,
+  });
+}
+
+function authentication(instance: VrrpInstance): Diagnostic[] {
+  const { directive, version, strict, name } = instance;
+  return childrenNamed(directive, 'authentication').flatMap((block) => {
+    const lines = (keyword: string) => childrenNamed(block, keyword);
+    const [type, password] = [lines('auth_type').at(-1), lines('auth_pass').at(-1)];
+    const isSpoilt = block.children.some(
+      ({ directive: line, verdict }) => verdict && /pass|auth/.test(line.words[0].value),
+    );
+    if ((!type && !password) || isSpoilt) return [];
+    const kind = type && argumentOf(type);
+    if (kind !== undefined && kind !== 'PASS' && kind !== 'AH') return authType(type, kind);
+    const reason = strict.value
+      ? 'strict mode does not support it'
+      : version.value === 3
+        ? 'VRRP version 3 does not support it'
+        : !type
+          ? 'auth_type is missing'
+          : !password
+            ? 'auth_pass is missing'
+            : undefined;
+    if (reason === undefined) return kind === 'AH' ? backupAtFirst(instance) : [];
+    return report(mistakeFindings.withoutEffect, {
+      summary: `the authentication of ${name} is not used: ${reason}`,
+      detail: type
+        ? 'Keepalived reports it and sends its adverts without authentication.'
+        : 'Keepalived sends its adverts without authentication, and does not log it.',
+      at: block.directive.span,
+      help: 'delete the block on all nodes; Pacemaker does not need it',
+    });
+  });
+}
+
+function authType(line: BoundDirective | undefined, kind: string): Diagnostic {
+  const upper = kind.toUpperCase();
+  const isKnown = upper === 'PASS' || upper === 'AH';
+  return report(keepalivedFindings.valueNotUsed, {
+    summary: `auth_type ${kind} is neither PASS nor AH`,
+    detail: 'Keepalived reports it and sends its adverts without authentication.',
+    at: line && argumentSpan(line),
+    help: 'write PASS, in capitals; Pacemaker does not need it',
+    suggestion: line && isKnown ? { at: argumentSpan(line), text: upper } : undefined,
+  });
+}
+
+/** Measured with 2.2.7: these make it a unicast instance without receivers. */
+function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
+  if (unicastPeers.length > 0 || childrenNamed(directive, 'unicast_fault_no_peer').length > 0) return [];
+  const [first] = childrenNamed(directive, ...unicastKeywords, 'unicast_ttl');
+  if (!first) return [];
+  return report(mistakeFindings.unicastWithoutPeers, {
+    summary: `${name} has ${first.directive.words[0].value}, but no peer: it uses multicast`,
+    detail: 'Keepalived reports it and sends its adverts to the multicast group.',
+    at: first.directive.span,
+    help: 'list the addresses of the other nodes in unicast_peer, or delete the line',
+  });
+}
+
+function ownInterface({ directive, interface: own, trackInterfaces }: VrrpInstance): Diagnostic | [] {
+  const entries = childrenNamed(directive, 'track_interface').flatMap(({ children }) => children);
+  const entry = entries.find(({ directive: line }) => line.words[0].value === own.value);
+  if (!entry || trackInterfaces.some(({ from }) => from === entry)) return [];
+  const isOff = childrenNamed(directive, 'dont_track_primary').length > 0;
+  const hasWeight = entry.directive.words.length > 1;
+  return report(mistakeFindings.withoutEffect, {
+    summary: `track_interface ${own.value} has no effect: it is the instance's own interface`,
+    detail: isOff
+      ? 'Keepalived reports the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
+      : `Keepalived reports the entry and ignores it: it tracks the interface anyway${hasWeight ? ', and without a weight: when the link is down the instance is in FAULT' : ''}.`,
+    isMinor: !isOff && !hasWeight,
+    at: entry.directive.span,
+    help: isOff ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',
+  });
+}
+
+function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
+  if (settled.value === 'MASTER') return [];
+  const line = childrenNamed(directive, 'state').find((state) => argumentOf(state) === 'MASTER');
+  if (!line) return [];
+  return report(mistakeFindings.withoutEffect, {
+    summary: 'state MASTER has no effect with auth_type AH',
+    detail: 'Keepalived reports it and starts as BACKUP: with AH a node must receive an advert first.',
+    at: line.directive.span,
+    help: 'write BACKUP, or delete the authentication on all nodes; Pacemaker does not need it',
+  });
+}
+
+/** Entries of virtual_ipaddress and virtual_ipaddress_excluded that mean something else to Keepalived. */
+export function addressMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
+  return blocks
+    .filter(({ keywords, verdict }) => keywords[0] === 'vrrp_instance' && !verdict)
+    .flatMap((block) => {
+      const entries = [...walkBound(block.children)].filter(
+        ({ kind, spec, verdict }) => kind === 'entry' && spec?.entry === 'address' && !verdict,
+      );
+      return [entries.flatMap(netmask), entries.flatMap(severalAddresses), missingPrefix(entries)].flat();
+    });
+}
+
+/** 24 for 255.255.255.0; undefined for what is no netmask. */
+function maskBits(text: string): number | undefined {
+  const address = parseIpAddress(text);
+  if (address?.family !== 'ipv4' || !text.startsWith('2')) return undefined;
+  const ones = /^(1+)0*$/.exec(address.value.toString(2).padStart(32, '0'))?.[1];
+  return ones?.length;
+}
+
+function netmask({ directive }: BoundDirective): Diagnostic | [] {
+  const { words } = directive;
+  const [head] = words;
+  const [address = '', mask = ''] = head.value.split('/');
+  const index = words.findIndex(({ value }, position) => position > 0 && maskBits(value) !== undefined);
+  const follows = index > 0 ? words[index] : undefined;
+  const bits = maskBits(mask) ?? (follows && maskBits(follows.value));
+  if (bits === undefined || !parseIpAddress(address)) return [];
+  const last = maskBits(mask) === undefined ? index : 0;
+  // Only a word such as netmask may be between them.
+  if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
+  const found = stretch(directive, 0, last);
+  return report(mistakeFindings.prefixNotMeant, {
+    summary: `${maskBits(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
+    detail: 'Keepalived reports it and uses /32.',
+    at: found?.at ?? head.span,
+    help: `write the number of bits: /${bits}`,
+    suggestion: found && { at: found.at, text: `${address}/${bits}` },
+  });
+}
+
+/** An address without a prefix length next to others that have one: reported once for an instance. */
+function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
+  const ipv4 = entries
+    .map(({ directive }) => directive.words)
+    .filter(([{ value }]) => parseIpAddress(value.split('/', 1)[0] ?? '')?.family === 'ipv4')
+    // Next to a peer Keepalived uses none.
+    .filter((words) => words.every(({ value }) => value !== 'peer'));
+  const without = ipv4.flatMap(([head, next]) =>
+    !head.value.includes('/') && maskBits(next?.value ?? '') === undefined ? [head] : [],
+  );
+  const other = ipv4.map(([head]) => head).find(({ value }) => /\/(?:[1-9]|[12]\d|3[01])$/.test(value));
+  const [first, ...more] = without;
+  if (!first || !other) return [];
+  return report(mistakeFindings.prefixNotMeant, {
+    summary: `${first.value}${more.length > 0 ? ` and ${more.length} more` : ''} without a prefix length, next to ${other.value}`,
+    detail: 'Keepalived uses /32 for an address without one, and does not log it.',
+    at: first.span,
+    notes: [{ text: 'this one has a prefix length', at: other.span }],
+    help: 'if the addresses are of one network, give all of them its prefix length',
+  });
+}
+
+/** Several addresses on a line, without options between them. */
+function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
+  const { words } = directive;
+  const isAddress = ({ value }: { value: string }) =>
+    parseIpAddress(value.split('/', 1)[0] ?? '') !== undefined;
+  if (words.length < 2 || !words.every(isAddress) || words.some(({ value }) => maskBits(value))) return [];
+  const found = stretch(directive, 0, words.length - 1);
+  const second = words[1]?.value ?? '';
+  return report(keepalivedFindings.surplusWords, {
+    summary: `${second} is the second address of its line`,
+    detail: 'Keepalived reads one address per line and ignores the others as unknown options.',
+    at: found?.at ?? directive.span,
+    help: 'put each address on a line of its own',
+    suggestion: found && {
+      at: found.at,
+      text: words.map(({ value }) => value).join(`\n${indentOf(found.at)}`),
+    },
+  });
+}
+
+/** What Keepalived makes of a password. No message holds any of it. */
+export function passwordMistakes(ast: ConfigurationAst): Diagnostic[] {
+  return [...passwordLines(ast.statements)].flatMap((line) => {
+    const [, password, surplus] = line.words;
+    const problem = password && problemOf(password.value, password.quoted, surplus !== undefined);
+    return problem ? report(mistakeFindings.passwordChanged, { ...problem, at: password.span }) : [];
+  });
+}
+
+function* passwordLines(statements: readonly Statement[]): Generator<Directive> {
+  for (const statement of statements) {
+    if (statement.kind === 'stray-close') continue;
+    if (statement.kind === 'directive' && statement.words[0].value === 'auth_pass') yield statement;
+    if (statement.block) yield* passwordLines(statement.block.statements);
+  }
+}
+
+function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {
+  if (hasSurplus) {
+    return {
+      summary: 'the text after the space is not part of the password',
+      detail: 'Keepalived uses the first word and ignores the others without logging it.',
+      help: 'Pacemaker needs no password; for Keepalived put it in double quotes, on all nodes at once',
+    };
+  }
+  if (!quoted && /^['“”‘’„]|['“”‘’]$/.test(password)) {
+    return {
+      summary: 'the quotes are part of the password',
+      detail: 'Keepalived knows only " as a quote, and uses 8 bytes: nodes agree if these are the same.',
+      help: 'Pacemaker needs no password; for Keepalived write it without quotes, on all nodes at once',
+    };
+  }
+  if (new TextEncoder().encode(password).length <= 8) return undefined;
+  return {
+    summary: 'the password is longer than 8 bytes: only the first 8 are used',
+    detail: 'Keepalived logs this and uses only these. Another password with the same first 8 bytes matches.',
+    help: 'Pacemaker needs no password; for Keepalived give one of at most 8 characters',
+  };
+}
+
+/** The same instance twice with another state or priority: the files of two nodes, one after the other. */
+export function secondNodes(blocks: readonly BoundDirective[]): Diagnostic[] {
+  const seen = new Map<string, BoundDirective>();
+  for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {
+    const name = argumentOf(block);
+    const first = seen.get(name);
+    if (!first) seen.set(name, block);
+    else if (differs(first, block, 'state') || differs(first, block, 'priority')) {
+      return [secondNodeMessage(first, block, blocks)];
+    }
+  }
+  return [];
+}
+
+function lastValue(block: BoundDirective, keyword: string): string | undefined {
+  const line = block.children.findLast(({ directive }) => directive.words[0].value === keyword);
+  return line && argumentOf(line);
+}
+
+function differs(one: BoundDirective, other: BoundDirective, keyword: string): boolean {
+  const [first, second] = [lastValue(one, keyword), lastValue(other, keyword)];
+  return first !== undefined && second !== undefined && first !== second;
+}
+
+function secondNodeMessage(
+  first: BoundDirective,
+  second: BoundDirective,
+  blocks: readonly BoundDirective[],
+): Diagnostic {
+  // Where the second node's text probably begins: at its own global_defs, else at the repeated instance.
+  const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
+  const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
+  const role = (block: BoundDirective) =>
+    [lastValue(block, 'state'), `priority ${lastValue(block, 'priority') ?? 'not given'}`]
+      .filter((text) => text !== undefined)
+      .join(', ');
+  const at = part.directive.span;
+  return report(mistakeFindings.secondNode, {
+    summary: `${second.directive.words[0].value} ${argumentOf(second)} is defined twice, as if for two nodes`,
+    detail: 'Keepalived uses the first block of a name and ignores the second.',
+    at: second.directive.span,
+    notes: [
+      { text: `the first one: ${role(first)}; this one: ${role(second)}`, at: first.directive.span },
+      ...(part === second ? [] : [{ text: 'the second node’s part seems to begin here', at }]),
+    ],
+    help: `make two files, one for each node: split this one before line ${at.line}, and give both: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
+  });
+}

@@ -1,0 +1,262 @@
+import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import { fenceKinds, type QuorumPolicy } from '../../companion/choices.ts';
+import type { CompanionFencing, FenceDevice, FencedNode } from '../../companion/fencing.ts';
+import { companionFindings } from '../../companion/findings.ts';
+import type { Service } from '../../companion/services.ts';
+import { attributesOf } from '../../plan/contents.ts';
+import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
+import { type Contribution, originOf, placesOf, primitive } from '../contribution.ts';
+import { pacemakerFindings } from '../findings.ts';
+import { scoresOf } from '../placement/scores.ts';
+import type { Rule, RuleContext } from '../rule.ts';
+import { holdsData } from '../services/placed-service.ts';
+import { overruled } from './transport.ts';
+
+const rule = 'fencing';
+
+export const fencing: Rule = {
+  name: rule,
+  sentence:
+    'Keepalived has no fencing: the devices of kp2pcm.yaml become stonith resources; without one fencing is off, with a warning',
+  apply(context) {
+    const { fencing: wish, companion } = context.options;
+    const told = companion?.fencing;
+    if (told?.kind !== 'devices') return withoutFencing(context, told?.at);
+    if (wish !== 'none') {
+      const why = 'a device of kp2pcm.yaml fences a node that stops responding before its addresses move';
+      return { ...switched('devices', why, told.at), ...buildDevices(context, told) };
+    }
+    const off = withoutFencing(context, told.at);
+    const summary = '--fencing none leaves the fencing devices of kp2pcm.yaml out';
+    const overruled = report(companionFindings.overruled, { summary, at: told.at });
+    return { ...off, diagnostics: [...(off.diagnostics ?? []), overruled] };
+  },
+};
+
+function switched(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
+  const origin = originOf(rule, 'equivalent', why, [at]);
+  return {
+    cluster: { fencing: to, origins: { fencing: origin } },
+    properties: [{ name: 'stonith-enabled', value: String(to === 'devices'), origin }],
+  };
+}
+
+function withoutFencing({ options }: RuleContext, said: Span | undefined): Contribution {
+  const why = 'no fencing device is configured; with fencing on and no device, Pacemaker starts nothing';
+  const byName = said !== undefined || options.fencing === 'none';
+  const unsafe = byName ? [] : (options.companion?.services ?? []).filter(holdsData);
+  const off = switched('none', why, said);
+  const soon = 'a node that starts waits three seconds for the others, about as long as Keepalived';
+  return {
+    ...off,
+    // With fencing, one that is only slower might be fenced.
+    properties: [
+      ...(off.properties ?? []),
+      { name: 'dc-deadtime', value: '3s', origin: originOf(rule, 'equivalent', soon, []) },
+    ],
+    manualSteps: [
+      {
+        title: 'Decide on fencing',
+        instruction:
+          'Fencing is off, and Keepalived has none either: a node that hangs may keep the addresses while another takes them over. If the nodes have IPMI, a hypervisor or a cloud interface, add the devices to kp2pcm.yaml (`kp2pcm init` prints a draft), or create them afterwards with `pcs stonith create` and switch fencing on. With data on shared disks, fencing is required.',
+        when: 'after',
+        from: [],
+      },
+    ],
+    diagnostics: [
+      // Who says it by name has decided.
+      ...(byName
+        ? []
+        : [
+            report(pacemakerFindings.fencingOff, {
+              summary: 'the cluster is set up without fencing',
+              detail:
+                'Keepalived had none either. An isolated node may still have the addresses when another node has already taken them over.',
+              help: 'add fencing devices to kp2pcm.yaml, especially if data on shared disks depends on the addresses',
+            }),
+          ]),
+      ...unsafe.map(dataWithoutFencing),
+    ],
+  };
+}
+
+function dataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
+  return report(pacemakerFindings.dataWithoutFencing, {
+    summary: `${value} holds data, and the cluster has no fencing`,
+    detail:
+      'A node that hangs and comes back may write to a disk that another node has mounted meanwhile. That destroys the data.',
+    at,
+    help: 'add fencing devices, or accept the risk with fencing: none in this file or --fencing none',
+  });
+}
+
+/** Long enough for the other node to be fenced first; the longer, the later the addresses move. */
+const usualDelay = '5s';
+
+/** The stonith resources for the fencing devices of kp2pcm.yaml. */
+function buildDevices(
+  context: RuleContext,
+  { devices, levels, at }: Extract<CompanionFencing, { kind: 'devices' }>,
+): Contribution {
+  const built = devices.map((device) => buildDevice(device, delayOf(device, devices, context)));
+  const covered = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
+  const uncovered = context.cluster.nodes.filter(({ name }) => !covered.has(name));
+  return {
+    resources: built.map(({ resource }) => resource),
+    secrets: built.flatMap(({ secrets }) => secrets),
+    fencingLevels: levels.flatMap(({ node, levels: tried }) =>
+      tried.map((level, index) => ({
+        id: `fl-${node.value}-${index + 1}`,
+        node: node.value,
+        level: index + 1,
+        devices: level.map(({ value }) => value),
+        origin: originOf(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [node.at]),
+      })),
+    ),
+    manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [setUpSbd(device)] : [])),
+    diagnostics: [
+      ...devices.flatMap(lacking),
+      ...uncovered.map(({ name }) =>
+        report(pacemakerFindings.nodeWithoutDevice, {
+          summary: `kp2pcm.yaml has no fencing device for ${name}`,
+          detail: `With fencing on, no other node takes over from ${name} when it stops responding.`,
+          at,
+          help: `add ${name} to the nodes of a device, or write fencing: none`,
+        }),
+      ),
+    ],
+  };
+}
+
+/**
+ * Two nodes that lose contact would fence each other at once. The device for the node that is to stay up waits; a device
+ * that fences both waits for a random time. Nothing is added where kp2pcm.yaml has a delay.
+ */
+function delayOf(
+  { nodes }: FenceDevice,
+  devices: readonly FenceDevice[],
+  { cluster, groups: [first] }: RuleContext,
+): 'pcmk_delay_base' | 'pcmk_delay_max' | undefined {
+  if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
+  if (nodes.length > 1) return 'pcmk_delay_max';
+  const [best] = first ? [...scoresOf(first)].sort((a, b) => b.score - a.score) : [];
+  return nodes[0]?.node.value === best?.node ? 'pcmk_delay_base' : undefined;
+}
+
+function buildDevice(
+  { name, kind, agent, nodes, parameters, delay, monitor = '60s' }: FenceDevice,
+  added: ReturnType<typeof delayOf>,
+): { readonly resource: Primitive; readonly secrets: readonly PlanSecret[] } {
+  const { attributes, secrets } = attributesOf(name.value, parameters);
+  const presets = kind === undefined ? {} : fenceKinds[kind].presets;
+  const program = kind === undefined ? (agent?.value ?? '') : fenceKinds[kind].agent;
+  const waits = delay ? { pcmk_delay_base: delay.value } : added ? { [added]: usualDelay } : {};
+  const whom = nodes.map(({ node }) => node.value).join(', ');
+  const howLong = added === 'pcmk_delay_max' ? `for a random time up to ${usualDelay}` : usualDelay;
+  const reason = added ? `; waits ${howLong}, so that two nodes do not fence each other` : '';
+  return {
+    resource: primitive({
+      id: name.value,
+      agent: `stonith:${program.replace(/^stonith:/, '')}`,
+      attributes: { ...presets, ...attributes, ...hostsOf(nodes), ...waits },
+      operations: [{ name: 'monitor', options: { interval: monitor } }],
+      origin: originOf(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
+    }),
+    secrets,
+  };
+}
+
+/** Pacemaker's own forms: `lb1 lb2`, or `lb1:3;lb2:4` where the device has other names for the nodes. */
+function hostsOf(nodes: readonly FencedNode[]): Record<string, string> {
+  if (nodes.every(({ plug }) => plug === undefined))
+    return { pcmk_host_list: nodes.map(({ node }) => node.value).join(' ') };
+  return { pcmk_host_map: nodes.map(({ node, plug }) => `${node.value}:${plug ?? node.value}`).join(';') };
+}
+
+function lacking({ name, kind, parameters }: FenceDevice): Diagnostic[] {
+  if (kind === undefined) return [];
+  const given = new Set(parameters.map((parameter) => parameter.name));
+  const missing = fenceKinds[kind].needs.filter((needed) => !given.has(needed));
+  if (missing.length === 0) return [];
+  return [
+    report(pacemakerFindings.deviceLacksParameter, {
+      summary: `${name.value} has no ${missing.join(', ')}`,
+      detail: `${fenceKinds[kind].agent} requires ${missing.length > 1 ? 'them' : 'it'}.`,
+      at: name.at,
+      help: `add ${missing.join(' and ')} to its parameters`,
+    }),
+  ];
+}
+
+function setUpSbd({ name, parameters }: FenceDevice): ManualStep {
+  const devices = parameters.find((parameter) => parameter.name === 'devices')?.value;
+  const disks = typeof devices === 'string' ? devices : 'DISK';
+  return {
+    title: `Set up SBD for ${name.value}`,
+    instruction: `The device only writes to the disk; every node also needs the sbd daemon and a watchdog. On one node: \`pcs stonith sbd device setup device=${disks}\`, then, after the \`cluster\` step and before the \`configure\` step, \`pcs stonith sbd enable device=${disks}\`, and \`pcs cluster stop --all && pcs cluster start --all\`. Otherwise fencing fails, and no node takes over from a failed one.`,
+    when: 'before',
+    from: placesOf([name.at]),
+  };
+}
+
+const name = 'quorum';
+
+export const quorum: Rule = {
+  name,
+  sentence:
+    'the number of nodes and the fencing decide the quorum policy: two nodes without fencing behave as with Keepalived, more need a majority',
+  apply(context) {
+    const { policy, why, fidelity } = policyFor(context);
+    const told = context.options.companion?.cluster.quorum;
+    const chosen = context.options.quorum;
+    const at = chosen === undefined ? told?.at : undefined;
+    const origin = originOf(name, fidelity, why, [at]);
+    return {
+      cluster: { quorumPolicy: policy, origins: { quorum: origin } },
+      properties: [{ name: 'no-quorum-policy', value: policy, origin }],
+      diagnostics: [
+        ...overruled('--quorum', chosen, told),
+        ...(policy === 'ignore' && isFenced(context)
+          ? [
+              report(pacemakerFindings.ignoredWithFencing, {
+                summary: 'no-quorum-policy=ignore, and fencing is on',
+                detail: 'When the nodes lose contact, the partitions fence each other.',
+                at,
+                help: 'leave the quorum policy out: with fencing it is stop',
+              }),
+            ]
+          : []),
+      ],
+    };
+  },
+};
+
+type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
+
+function isFenced({ options }: RuleContext): boolean {
+  return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
+}
+
+const inEveryRelease = (policy: QuorumPolicy) => (policy === 'fence' ? 'suicide' : policy);
+
+function policyFor(context: RuleContext): Choice {
+  const { cluster, options } = context;
+  if (options.quorum !== undefined)
+    return {
+      policy: inEveryRelease(options.quorum),
+      why: 'as chosen with --quorum',
+      fidelity: 'approximate',
+    };
+  const told = options.companion?.cluster.quorum;
+  if (told)
+    return { policy: inEveryRelease(told.value), why: `as set in ${told.at.file}`, fidelity: 'approximate' };
+  const areTwo = cluster.nodes.length <= 2;
+  if (areTwo && !isFenced(context)) {
+    const why = 'two nodes without fencing: one alone runs the addresses, at boot too, as with Keepalived';
+    return { policy: 'ignore', why, fidelity: 'equivalent' };
+  }
+  const why = areTwo
+    ? 'two nodes with fencing: the one that fences the other continues (two_node); after an outage of both, nothing starts until both are in contact (wait_for_all)'
+    : 'a majority is needed: nodes without quorum stop the addresses, where each VRRP node would have taken them';
+  return { policy: 'stop', why, fidelity: 'approximate' };
+}

@@ -1,0 +1,334 @@
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { companionFindings } from '../../companion/findings.ts';
+import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import { fateInWords } from '../../plan/plan.ts';
+import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
+import { pacemakerFindings } from '../findings.ts';
+import type { Rule, RuleContext } from '../rule.ts';
+import { entryLineFates, fatesOfDefinition } from '../tracking/check-rule.ts';
+import { circlesIn } from './companion-checks.ts';
+import { serviceInWords } from './placed-service.ts';
+import { colocationsWith, runService } from './service.ts';
+import { type AskedService, keyOf, scriptFilesOf } from './settled-services.ts';
+
+interface ServiceWords {
+  /** Of the resource. */
+  readonly id: string;
+  readonly unit: string;
+  /** What replaces the weight. */
+  readonly weight: string;
+  readonly where?: string;
+  /** The effect of its failures. */
+  readonly failing?: string;
+  /** How to leave the service to systemd. */
+  readonly left: string;
+  /** How to allow more failures. */
+  readonly patient: string;
+}
+
+/** The fates of checks whose service the cluster runs instead, by default on every node. */
+function serviceFates(
+  definitions: readonly BoundDirective[],
+  { id, unit, weight, where = 'on every node', failing, left, patient }: ServiceWords,
+): RuleFate[] {
+  const counts = `One failed monitor of ${id} is enough, and Pacemaker tries again on the node after 60 s.`;
+  return definitions.flatMap((definition) =>
+    fatesOfDefinition(definition, {
+      fate: 'approximate',
+      reason: `The cluster runs ${unit} itself, as ${id} ${where}: it starts, restarts and stops it; the check only asked whether it runs.`,
+      wayOut: left,
+      lines: {
+        script: `${id} is the service that it checked.`,
+        process: `${id} is the service that it checked.`,
+        interval: `The monitor interval of ${id}.`,
+        weight,
+        user: { fate: 'not-needed', reason: 'The unit of systemd defines the user of the service.' },
+        init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and knows its state.' },
+      },
+      rest: { fate: 'approximate', reason: failing ?? counts, wayOut: patient },
+    }),
+  );
+}
+
+export const coveredCheck: Rule = {
+  name: 'covered-check',
+  sentence:
+    'a check that only asks for a service that the cluster runs as a clone is replaced by a colocation: with the score in needed-by, or with --manage-services its weight',
+  apply({ cluster, services: { asked, gone } }) {
+    const byCheck = (becoming: AskedService['becomes']) => {
+      const those = asked.filter(({ becomes }) => becomes === becoming);
+      return [...groupedBy(those, keyOf).values()];
+    };
+    return [
+      ...byCheck('needed-by').map((groups) => ({
+        fates: [
+          ...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []),
+          ...groups.flatMap(entriesOf),
+        ],
+        diagnostics: [
+          groups[0].service.found
+            ? becomesService(groups[0], nodesInWords(groups[0].nodes, cluster))
+            : leftToService(groups),
+          ...groups.filter(({ isTold }) => isTold).map(notTold),
+        ],
+      })),
+      ...byCheck('said twice').map(([first]) => ({ diagnostics: [stays(first)] })),
+    ];
+  },
+};
+
+function definitionsOf({ service, unit, definitions }: AskedService): RuleFate[] {
+  const id = service.name.value;
+  const [leave, patient] = service.found
+    ? [
+        'translate without `--manage-services`',
+        `\`pcs resource meta ${id} migration-threshold=3\`: the service is restarted on the same node, and the third failure moves the addresses`,
+      ]
+    : [
+        `remove ${id} from kp2pcm.yaml and translate again`,
+        `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
+      ];
+  return serviceFates(definitions, {
+    id,
+    unit,
+    weight: service.found
+      ? 'The score of the colocation, unless the entry has its own weight.'
+      : 'Replaced by the score in needed-by of kp2pcm.yaml.',
+    left: `If the cluster should not start and stop the service, ${leave}: the check then only asks, as before.`,
+    patient: `Nothing needs doing unless the addresses should leave the node only after more failures. Then ${patient}.`,
+  });
+}
+
+function entriesOf({ group, effects, service: { name, found }, score, weight }: AskedService): RuleFate[] {
+  const words = fateInWords(
+    score === weight ? 'equivalent' : 'approximate',
+    `Colocation of ${group.id} with ${name.value}-clone: ${score === 'INFINITY' ? 'always' : score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
+    `The configuration has ${weight === 'INFINITY' ? 'weight 0, which is INFINITY there' : `the weight ${weight}`}: write that in needed-by of ${name.value} to keep it.`,
+  );
+  return effects.flatMap((effect) => entryLineFates(effect, group, words));
+}
+
+function becomesService({ name, unit, idiom, definitions }: AskedService, nodes: string): Diagnostic {
+  // The name of the unit may be that of a process.
+  const isGuess = idiom?.kind === 'service' && idiom.isGuess;
+  return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
+    summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}; systemd must not start it too.`,
+    at: definitions[0]?.directive.span,
+    help: isGuess
+      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there; if it is wrong, use the right one in the check, with systemctl is-active`
+      : `disable ${unit} in systemd on ${nodes}, without stopping it`,
+  });
+}
+
+function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
+  const [{ name, service, definitions }] = groups;
+  const differences = groups.flatMap(({ group, score, weight }) =>
+    score === weight
+      ? []
+      : [` For ${group.source.name} kp2pcm.yaml has ${score}, and the configuration ${weight}.`],
+  );
+  return report(pacemakerFindings.checkCovered, {
+    summary: `the service ${service.name.value} of kp2pcm.yaml replaces ${name}`,
+    detail: `needed-by sets the score for ${groups.map(({ group }) => group.source.name).join(', ')}, so the check has no effect there.${differences.join('')}`,
+    at: definitions[0]?.directive.span,
+    help:
+      differences.length > 0 ? 'write the weights of the configuration in needed-by to keep them' : undefined,
+  });
+}
+
+/** For a check that no longer applies to the group. */
+function notTold({ service, group, definitions, becomes }: AskedService): Diagnostic {
+  const name = service.name.value;
+  const isMember = becomes === 'member';
+  return report(pacemakerFindings.coveredNotTold, {
+    summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
+    detail: isMember
+      ? 'They are notified if the group moves, but not of FAULT or a lower priority.'
+      : 'They get FAULT and priorities from the attribute of the check, which is not used here.',
+    at: definitions[0]?.directive.span,
+    help: isMember
+      ? `if they must be notified, make ${name} a clone that ${group.source.name} needs`
+      : `remove ${group.source.name} from needed-by: then the check applies again and they are notified; the clone still runs`,
+  });
+}
+
+function stays({ name, unit, service, definitions }: AskedService): Diagnostic {
+  return report(pacemakerFindings.serviceStaysCheck, {
+    summary: `${name} stays a check of ${unit}`,
+    detail: `A group that tracks it has notify scripts or a FIFO, which are notified by the check’s attribute. needed-by of ${service.name.value} has the same effect as the check, so nothing counts twice.`,
+    at: definitions[0]?.directive.span,
+    help: 'nothing needs doing',
+  });
+}
+
+export const memberCheck: Rule = {
+  name: 'member-check',
+  sentence:
+    'a check that only asks for a service which the cluster runs with the same addresses is not used there: the cluster monitors the service',
+  apply({ services: { asked, gone } }) {
+    const distant = asked.filter(({ becomes }) => becomes === 'distant');
+    const needed = new Set(
+      asked.flatMap((object) => (object.becomes === 'needed-by' ? [keyOf(object)] : [])),
+    );
+    return [
+      ...asked
+        .filter(({ becomes }) => becomes === 'member')
+        .map((object) => leftToMember(object, gone.has(keyOf(object)) && !needed.has(keyOf(object)))),
+      ...distant.map(asksEverywhere),
+      { diagnostics: waitingForEachOther(distant) },
+    ];
+  },
+};
+
+/** How to run the service on every node with the companion file. */
+function asClone({ service: { name, what, found }, unit }: AskedService): string {
+  if (found)
+    return `remove ${unit} from the notify scripts, make it a service in kp2pcm.yaml with \`clone: true\``;
+  if (what.kind === 'ganesha')
+    return `write \`agent: systemd:nfs-ganesha\` and \`clone: true\` for ${name.value} in kp2pcm.yaml, and its disk as a service of its own`;
+  return what.kind === 'nfs'
+    ? `put \`agent: systemd:nfs-server\`, the disk and the exports instead of the \`nfs\` of ${name.value}, as in docs/companion.md, the server with \`clone: true\``
+    : `write \`clone: true\` for ${name.value} in kp2pcm.yaml, without follows`;
+}
+
+function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
+  const { name, service, unit, group, effects, definitions, isTold } = found;
+  const { name: instance } = group.source;
+  const id = service.name.value;
+  const failing = `Pacemaker restarts ${id} when it fails, and moves to another node if it continues to fail; the check moved the addresses at once.`;
+  // By the resource, since an `nfs` has no `meta` in kp2pcm.yaml.
+  const patient = `Nothing needs doing unless the first failure should move the addresses. Then \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  const entry = fateInWords('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
+  return {
+    fates: [
+      ...serviceFates(isSpeaking ? definitions : [], {
+        id,
+        unit,
+        weight: `${id} runs where the addresses are.`,
+        where: `with the addresses of ${instance}`,
+        failing,
+        left: `If ${unit} should run on every node, ${asClone(found)}, and \`needed-by: ${instance}\`; then translate again.`,
+        patient,
+      }),
+      ...effects.flatMap((effect) => entryLineFates(effect, group, entry)),
+    ],
+    diagnostics: [
+      report(pacemakerFindings.checkCovered, {
+        summary: `the service ${serviceInWords(service)} replaces ${name}`,
+        detail: `${id} runs only with the addresses of ${instance}, so the check is not used for them. ${failing} If ${id} can run on no node, the addresses stay up without it.`,
+        at: definitions[0]?.directive.span,
+      }),
+      ...(isTold ? [notTold(found)] : []),
+    ],
+  };
+}
+
+function asksEverywhere(found: AskedService): Contribution {
+  const { name, group, effects, service, home, isGuess, definitions } = found;
+  const { name: instance } = group.source;
+  const [id, place] = [service.name.value, home.source.name];
+  const isOwn = home === group;
+  const isHard = effects.some(({ weight }) => weight === 0);
+  const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
+  const asks = `${name} ${isGuess ? 'seems to ask' : 'asks'}`;
+  const clone = asClone(found).replace(/^./, (first) => first.toUpperCase());
+  const entry = fateInWords(
+    'approximate',
+    `Location rules of ${group.id}, as for any check. But ${asks} for ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}; with Keepalived it ran on every node.`,
+    `${clone}, and \`needed-by\` with the instances that need it${isOwn ? `; or remove ${name} from ${instance}, since the cluster monitors ${id} itself` : ''}. Then translate again.`,
+  );
+  const nowhere = `The addresses of ${instance} may only run where ${id} runs, and ${id} only starts where they are: neither can move to another node.`;
+  const better = 'With this weight, the active node always has an advantage over the others.';
+  return {
+    fates: effects.flatMap((effect) => entryLineFates(effect, group, entry)),
+    diagnostics: [
+      report(pacemakerFindings.checkOfFollowing, {
+        summary: `${asks} on every node for ${id}, which runs only where ${place} is active`,
+        detail: isOwn ? (isHard ? nowhere : better) : `${drawn} where ${place} is active.`,
+        at: definitions[0]?.directive.span,
+        help: isOwn
+          ? `remove the check from ${instance}: the cluster monitors ${id} itself`
+          : `if ${id} should run on every node, make it a clone that both instances need`,
+      }),
+    ],
+  };
+}
+
+/** Instances that may each run only where the service of the next one runs, which starts with that instance. */
+function waitingForEachOther(distant: readonly AskedService[]): Diagnostic[] {
+  const waits = distant.flatMap(({ group, home, effects, isGuess }) => {
+    const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;
+    return isGuess || !at ? [] : [{ name: group.source.name, value: home.source.name, at }];
+  });
+  return circlesIn(groupedBy(waits, ({ name }) => name)).map((circle) => {
+    const names = circle.map(({ value }) => value);
+    return report(companionFindings.waitsInCircle, {
+      summary: `${names.join(' and ')} wait for each other’s services`,
+      detail: 'Each tracks a check of a service that runs with another one of them: none would start.',
+      at: circle[0]?.at,
+      notes: circle
+        .slice(1)
+        .map(({ value, at }) => ({ text: `this one waits for the service of ${value}`, at })),
+      help: 'make the services clones, and name both instances in their needed-by',
+    });
+  });
+}
+
+const name = 'managed-service';
+
+export const managedService: Rule = {
+  name,
+  sentence:
+    'with --manage-services, a check that only asks whether a service runs becomes a clone of the service; its weight becomes a colocation',
+  apply(context) {
+    const { all, staying } = context.services;
+    const own = all.filter(({ found }) => found?.origin.rule === name);
+    const needing = groupedBy(own.flatMap(colocationsWith), ({ colocations }) => colocations[0]?.resource);
+    return [
+      ...own.flatMap((placed) => runService(placed, context)),
+      ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
+      { diagnostics: staying.map(leftAlone) },
+    ];
+  },
+};
+
+function leftAlone({
+  name: check,
+  unit,
+  why,
+  tracked,
+  definitions,
+}: RuleContext['services']['staying'][number]): Diagnostic {
+  const hiding = tracked.map(({ group }) => ({ own: group.source.name, files: scriptFilesOf(group) }));
+  const [told] = why === 'told' ? hiding.filter(({ files }) => files.length > 0) : [];
+  const { detail, help } = {
+    taken: {
+      detail: `${unit} is in the plan already, for a notify script or from kp2pcm.yaml, and a service is one resource.`,
+      help: 'a failure of the resource has its own effect: remove the check if it asks for nothing more',
+    },
+    told: {
+      detail:
+        'A group that tracks it has notify scripts or a FIFO. They are notified of FAULT and of changed priorities by the check’s attribute, which a service does not have.',
+      help: `nothing needs doing; if these notifications are not needed, remove the notify scripts and the FIFO, and ${unit} becomes a service`,
+    },
+    stopped: {
+      detail: `A notify script of another instance stops ${unit}, which the cluster would treat as a failure.`,
+      help: `nothing needs doing; if no notify script starts and stops ${unit}, it becomes a service`,
+    },
+    weights: {
+      detail:
+        'A colocation has one score for all nodes, and no reverse; and only one check can become the service.',
+      help: 'track it with one weight, without reverse, in every node’s configuration',
+    },
+  }[why];
+  return report(pacemakerFindings.serviceStaysCheck, {
+    summary: `${check} stays a check of ${unit}`,
+    at: definitions[0]?.directive.span,
+    detail,
+    help: told
+      ? `check whether ${told.files.join(' and ')} start and stop ${unit}. If they do, make it a service in kp2pcm.yaml with follows: ${told.own}, and remove it from them; if it runs on every node, with clone: true and needed-by: ${told.own}`
+      : help,
+  });
+}

@@ -1,0 +1,54 @@
+import { execFileSync } from 'node:child_process';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { commentXml, isXmlText, quoteXml, quoteXmlWord } from '../../../src/emit/escaped-text.ts';
+import { requireTool } from '../../require-tool.ts';
+import { hostileTexts } from '../sample-plans.ts';
+
+const nasty = fc
+  .array(fc.constantFrom(...'\'"\\$`<>&;#-!]]>\u0085\u2028 \t\n\r-a'), { maxLength: 12 })
+  .map((characters) => characters.join(''));
+const anyText = fc.oneof(fc.string({ unit: 'binary' }), nasty, fc.constantFrom(...hostileTexts));
+const writable = anyText.filter(isXmlText);
+
+/** What xmllint reads at each of the paths. */
+function valuesIn(document: string, paths: readonly string[]): string[] {
+  const between = '=between=';
+  const all = `concat(${paths.join(`,"${between}",`)},"")`;
+  const options = { input: document, encoding: 'utf8' as const, stdio: 'pipe' as const };
+  // It ends its output with a line feed of its own.
+  return execFileSync('xmllint', ['--xpath', all, '-'], options).replace(/\n$/, '').split(between);
+}
+
+// Many at once, since the start of the program takes longer than all of them.
+const many = fc.array(writable, { minLength: 100, maxLength: 100 });
+
+describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
+  it.each([quoteXml, quoteXmlWord])('reads every value as it was: %o', (quote) => {
+    fc.assert(
+      fc.property(many, (texts) => {
+        const elements = texts.map((text) => `<b c=${quote(text)}/>`).join('');
+        const paths = texts.map((_, index) => `/a/b[${index + 1}]/@c`);
+        expect(valuesIn(`<a>${elements}</a>`, paths)).toEqual(texts);
+      }),
+      { numRuns: 3 },
+    );
+  });
+
+  it('takes every comment, and what follows it is no part of it', () => {
+    fc.assert(
+      fc.property(many, (texts) => {
+        const elements = texts.map((text) => `${commentXml(text)}<b/>`).join('');
+        expect(valuesIn(`<a>${elements}</a>`, ['count(/a/b)'])).toEqual([`${texts.length}`]);
+      }),
+      { numRuns: 3 },
+    );
+  });
+
+  it('refuses what is refused here', () => {
+    for (const text of ['\0', '\u0001', '\u001b', '\ufffe', '\ud800']) {
+      expect(() => quoteXml(text)).toThrow(/control/);
+      expect(() => valuesIn(`<a b="&#${text.codePointAt(0)};"/>`, ['/a/@b'])).toThrow();
+    }
+  });
+});

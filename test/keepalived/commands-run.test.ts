@@ -1,0 +1,58 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { linesRun } from '../../src/keepalived/services/commands-run.ts';
+
+const scripts = {
+  'case, with a default': `STATE=$3
+case "$STATE" in
+  MASTER) systemctl start web ;;
+  BACKUP | FAULT)
+    systemctl stop web
+    ;;
+  *) systemctl status web ;;
+esac`,
+  'if, elif and else': `UNIT="web"
+if [ "$3" = "MASTER" ]; then systemctl start $UNIT
+elif [[ $3 == BACKUP ]]
+then
+  systemctl stop \${UNIT}
+else systemctl kill $UNIT; fi`,
+  'an early end': `[ "$3" != MASTER ] || { systemctl start web; exit 0; }
+systemctl stop web`,
+  'functions, defined in any order': `up() {
+  systemctl start web
+}
+function down {
+  systemctl stop "$1"
+}
+[ $3 = MASTER ] && up
+test $3 = BACKUP && down web`,
+  'letters of another case, and nested branches': `state=$3
+case \${state,,} in
+  master|backup) if [ $state = MASTER ]; then systemctl start web; else systemctl stop web; fi;;
+  f*) # systemctl stop db
+    systemctl stop \\
+      web;;
+esac; systemctl status web`,
+};
+
+it.each(Object.entries(scripts))('a script comes to the commands that bash runs: %s', (_, script) => {
+  const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-lines-'));
+  try {
+    const file = join(folder, 'notify.sh');
+    writeFileSync(file, `systemctl() { echo "systemctl $*"; }\n${script}\n`);
+    for (const state of ['MASTER', 'BACKUP', 'FAULT']) {
+      const words = ['INSTANCE', 'VI_1', state, '100'];
+      const said = execFileSync('bash', ['-c', '. "$0" "$@"; true', file, ...words], { encoding: 'utf8' });
+      const found = linesRun(script, words).flatMap(({ text }) =>
+        text.startsWith('systemctl') ? [text] : [],
+      );
+      expect([state, ...found]).toEqual([state, ...(said.match(/.+/g) ?? [])]);
+    }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { simulate } from '../../src/index.ts';
+import { example } from '../../src/page/example.ts';
+import { type Course, migrationOf } from '../../src/page/migration-view.tsx';
+import { translateFiles } from '../../src/page/translated.ts';
+
+/** What a reader sees below each moment. */
+function upAt({ moments, lanes }: Course) {
+  return moments.map((moment, index) => [
+    moment,
+    ...lanes
+      .flat()
+      .filter((bar) => bar.from <= index && index < bar.from + bar.moments)
+      .map(({ text }) => text),
+  ]);
+}
+
+it('shows what is up at each moment of the migration and of the way back', () => {
+  const { subject } = translateFiles(example, {});
+  const [start] = subject ? simulate(subject, []) : [];
+  if (!subject || !start) throw new Error('the example has no cluster');
+  const addresses = 'lb1: 192.0.2.10 and 10.20.0.10';
+  expect(migrationOf(subject.plan, start).map(upAt)).toEqual([
+    [
+      ['Before', addresses, 'Keepalived on lb1 and lb2'],
+      ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker only watches'],
+      ['Cutover', addresses, 'no failover, about 0.1 s', 'Pacemaker only watches'],
+      ['After', addresses, 'Pacemaker'],
+    ],
+    [
+      ['After', addresses, 'Pacemaker'],
+      ['Pause', addresses, 'Pacemaker only watches', 'no failover'],
+      ['Return', addresses, 'Pacemaker only watches', 'Keepalived on lb1', 'no failover'],
+      ['Before', addresses, 'Keepalived on lb1', 'Keepalived on lb2'],
+    ],
+  ]);
+});
