@@ -4,7 +4,7 @@ import type { Origin, Plan } from '../../src/plan/plan.ts';
 import { keywordsOf } from './keywords-of.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
-/** The table of rules in docs/architecture.md: what each says of itself, and what it has made in the given plans. */
+/** The table of rules in docs/rules.md: what each says of itself, and what it has made in the given plans. */
 export function ruleBlocks(plans: readonly Plan[]): Blocks {
   return { rules: rulesTable(elementsIn(plans), handledIn(plans)) };
 }

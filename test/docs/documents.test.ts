@@ -54,10 +54,7 @@ async function exampleConfig() {
 
 const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'grammar/README.md': () => grammarBlocks(shownConfiguration, shownLine),
-  'docs/architecture.md': () => ({
-    ...ruleBlocks([...fixturePlans.values()]),
-    'quiet-diffs': quietDiffsTable(),
-  }),
+  'CONTRIBUTING.md': () => ({ 'quiet-diffs': quietDiffsTable() }),
   'docs/companion.md': companionBlocks,
   'docs/config-format.md': async () => ({
     ...schemaFieldBlocks(JSON.parse(read('docs/config.schema.json'))),
@@ -69,6 +66,7 @@ const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
     ...schemaFieldBlocks(JSON.parse(read('docs/plan.schema.json'))),
     example: planExample(planOf('start/haproxy-pair')),
   }),
+  'docs/rules.md': () => ruleBlocks([...fixturePlans.values()]),
   'docs/usage.md': async () => ({ help: await helpBlock() }),
 };
 
