@@ -11,8 +11,8 @@ import { messageList } from '../../docs/generate/message-list.ts';
 import { planExample } from '../../docs/generate/plan-example.ts';
 import { ruleBlocks } from '../../docs/generate/rules-table.ts';
 import { schemaFieldBlocks } from '../../docs/generate/schema-fields.ts';
-import { commandForms } from '../../src/cli/options.ts';
-import { companionSchema } from '../../src/companion/read-companion.ts';
+import { commandForms } from '../../src/cli/parse-arguments.ts';
+import { companionSchema } from '../../src/companion/companion.ts';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { cases, runCase } from '../fixtures.ts';
 import { quietDiffsTable } from '../tools/quiet-diffs.ts';
@@ -54,10 +54,7 @@ async function exampleConfig() {
 
 const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'grammar/README.md': () => grammarBlocks(shownConfiguration, shownLine),
-  'docs/architecture.md': () => ({
-    ...ruleBlocks([...fixturePlans.values()]),
-    'quiet-diffs': quietDiffsTable(),
-  }),
+  'CONTRIBUTING.md': () => ({ 'quiet-diffs': quietDiffsTable() }),
   'docs/companion.md': companionBlocks,
   'docs/config-format.md': async () => ({
     ...schemaFieldBlocks(JSON.parse(read('docs/config.schema.json'))),
@@ -69,6 +66,7 @@ const blocksOf: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
     ...schemaFieldBlocks(JSON.parse(read('docs/plan.schema.json'))),
     example: planExample(planOf('start/haproxy-pair')),
   }),
+  'docs/rules.md': () => ruleBlocks([...fixturePlans.values()]),
   'docs/usage.md': async () => ({ help: await helpBlock() }),
 };
 
