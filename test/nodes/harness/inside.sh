@@ -127,8 +127,8 @@ power_off() { # NODE
   ip link set "port-$1" down 2>/dev/null || true
   pid=$(pid_of "$1")
   if [[ -n $pid ]]; then
-    # PID 1 of the node's own process namespace: all of the node ends with it.
-    kill -KILL "$pid"
+    # PID 1 of the node's own process namespace: all of the node ends with it, unless it has just shut down.
+    kill -KILL "$pid" 2>/dev/null || true
     while [[ -e /proc/$pid ]]; do sleep 0.05; done
   fi
   rm -f "$run/nodes/$1/pid"
