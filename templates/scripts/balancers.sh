@@ -23,8 +23,10 @@ node_start_checker() { # CHECKER-UNIT
 # that has others was out of it, and gets the weight 0; the checker removes it soon. If it has recovered just then, a timer
 # gives it its weight after five minutes.
 node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
-  local known new spared='' pid patience=100
+  local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
+  # With inhibit_on_failure. Keepalived leaves the weight of a server that it finds.
+  sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1 has the weight 0. If it keeps that once it is well: ipvsadm --edit-server/p' <<<"${known:-}"
   "$@" &
   pid=$!
   while ((patience > 0)); do
@@ -39,8 +41,9 @@ node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
     spared+=$'\n'$new
   done
   if [[ -n $spared ]]; then
-    { declare -f node_give_weights && echo "node_give_weights ${spared@Q}"; } >/run/kp2pcm.weights
-    systemd-run --quiet --on-active=5min bash /run/kp2pcm.weights || true
+    file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
+      { declare -f node_give_weights && echo "node_give_weights ${spared@Q}"; } >"$file" &&
+      systemd-run --quiet --on-active=5min bash "$file" || echo "No timer gives these their weights:$spared"
   fi
   wait "$pid"
 }

@@ -139,12 +139,14 @@ wait_for_return() { # RESOURCE...
 # Where a check keeps Keepalived from taking its addresses back, one of the other nodes has to.
 give_back() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}")
+  local start=(systemctl start)
+  if [[ -n ${plan[balancers]} ]]; then start=(node_spare_failed_servers systemctl start); fi
   run on_each "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_on_holders
   wait_for_return "${up[@]}" ||
     warn "Keepalived runs, but has not taken $missing: is it in FAULT? It is started on the other nodes now."
   for node in "${reachable_nodes[@]}"; do
-    if was "$node" ActiveState=active; then run on "$node" systemctl start "$KEEPALIVED_UNIT" || true; fi
+    if was "$node" ActiveState=active; then run on "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if was "$node" UnitFileState=enabled; then run on "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
   if wait_for_return "${up[@]}"; then return 0; fi

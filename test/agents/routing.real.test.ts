@@ -119,10 +119,19 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
       writeFileSync(join(bin, 'ip'), `#!/bin/sh\n[ "$3" != del ] && exec ${real} "$@"\n`, { mode: 0o755 });
       const path = { PATH: `${bin}:${process.env['PATH']}` };
       expect(host.call(agent, 'start', 'left', parameters, path).status).toBe(success);
+      expect(host.call(agent, 'monitor', 'left', parameters).status).toBe(success);
       expect(host.call(agent, 'stop', 'left', parameters).status).toBe(success);
       expect(host.routing()).toEqual(before);
     },
   );
+
+  it('take no static route of IPv6 for their own', () => {
+    const alike = { destination: '2001:db8:77::/48', family: 'ipv6', options: 'dev eth0 proto 18' };
+    host.ip(['route add 2001:db8:77::/48 dev eth0 proto static']);
+    expect(host.call('route', 'start', 'alike', alike).status).toBe(failed);
+    expect(host.call('route', 'stop', 'alike', alike).status).toBe(success);
+    host.ip(['route del 2001:db8:77::/48 dev eth0 proto static']);
+  });
 
   it('end no migration with a route that the kernel refuses', () => {
     const refused = { ...oneRoute, options: 'dev missing0' };

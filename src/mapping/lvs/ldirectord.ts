@@ -602,7 +602,7 @@ export const ldirectord: Rule = {
     const constraints = onlyOn(clone.id, nodes, cluster, (node) =>
       originOf(name, 'exact', `no file of ${node} has a virtual_server`, []),
     );
-    // A node that returns gets the addresses only when it balances; where it cannot, it gets them all the same.
+    // A node that returns gets the addresses after ldirectord has started; where that fails, it gets them all the same.
     const orders = groups.flatMap((group) => {
       const origin = originOf(name, 'equivalent', '', []);
       return runsWith({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group).orders;

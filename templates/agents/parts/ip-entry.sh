@@ -85,8 +85,12 @@ is_there_alone() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(shown "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # With add the kernel says the same of another route.
-  [ "${placement:-}" != add ]
+  # With add, and of IPv6, the kernel says the same of a route that is only alike: that of IPv6 has to be Keepalived's.
+  case ${placement:-}:$family:$added in
+    add:*) return 1 ;;
+    *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
+    [!:]*:ipv6:*) return 1 ;;
+  esac
 }
 
 not_taken() {

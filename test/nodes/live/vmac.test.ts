@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { VmacKeeping } from '../../../src/translation.ts';
 import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { LiveCluster } from '../harness/live-cluster.ts';
+import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireCluster } from '../harness/require-cluster.ts';
 import { watched } from '../harness/watched.ts';
 
@@ -29,6 +29,8 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
     const booted = await LiveCluster.boot(`vmac-${process.pid}-${vmac}`, nodes);
     cluster = booted;
     await startKeepalived(booted, setup);
+    // Keepalived's own first seconds as master are not what is tested.
+    await pause(6000);
     await deliverBundle(booted, 'lb1', bundleOf(setup, nodes, { vmac }));
     return booted;
   }

@@ -63,6 +63,7 @@ class Balancing {
   readonly #cluster: LiveCluster;
   readonly #report: Report | undefined;
   readonly #running = new Map<string, () => void>();
+  readonly #allowed = new Map<string, number>();
   side = 'Keepalived';
 
   constructor(cluster: LiveCluster, report?: Report) {
@@ -82,7 +83,7 @@ class Balancing {
   /**
    * No connection that is open may break, and new ones go to these servers behind NAT.
    *
-   * @param moves new connections may fail then, as with Keepalived
+   * @param moves new connections may fail then: as many as with Keepalived, and those of another half second
    */
   async play(
     event: string,
@@ -99,7 +100,8 @@ class Balancing {
     const answering = Object.keys(seen[0]?.servers ?? {}).sort();
     const what = `${this.side}, ${event}: ${JSON.stringify(seen)}`;
     say(what);
-    if (broken > 0 || (failed > 0 && !moves) || answering.join() !== servers.join())
+    if (moves && this.side === 'Keepalived') this.#allowed.set(event, failed + 15);
+    if (broken > 0 || failed > (this.#allowed.get(event) ?? 0) || answering.join() !== servers.join())
       this.surprises.push(what);
     await new EventLog(this.#cluster, this.side, this.#report).addConnections(
       event,
