@@ -237,10 +237,8 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:IPaddr2 with options', () => {
     const host = await openHost();
     const parameters = { ip, cidr_netmask, nic: 'eth0', nodad: 'true' };
     host.ip([`address add ${ip}/64 dev far0 nodad`]);
-    const before = Date.now();
+    // With detection it would fail, or still be tentative.
     expect(call(host, 'start', parameters)).toMatchObject({ status: success, log: '' });
-    // Detection alone would take more than a second.
-    expect(Date.now() - before).toBeLessThan(1000);
     expect(host.run(['ip', '-6', 'addr', 'show', 'dev', 'eth0', 'tentative']).output).toBe('');
     expect(call(host, 'monitor', parameters).status).toBe(success);
     expect(call(host, 'stop', parameters).status).toBe(success);

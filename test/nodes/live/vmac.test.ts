@@ -29,8 +29,8 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
     const booted = await LiveCluster.boot(`vmac-${process.pid}-${vmac}`, nodes);
     cluster = booted;
     await startKeepalived(booted, setup);
-    // Keepalived's own first seconds as master are not what is tested.
-    await pause(6000);
+    // What a new client loses with Keepalived is not the migration's.
+    await watched(booted, 'Keepalived alone', [address], () => pause(6000));
     await deliverBundle(booted, 'lb1', bundleOf(setup, nodes, { vmac }));
     return booted;
   }

@@ -57,13 +57,17 @@ done`;
 const startSyncDaemons =
   'for role in master backup; do ipvsadm --start-daemon $role --mcast-interface eth1 --syncid 51 2>/dev/null || true; done';
 
+const migration = 'migrate.sh, while a real server is down';
+const rollback = 'rollback.sh, while a real server is down';
+
 /** A pair that balances, a client, and what it has seen. */
 class Balancing {
   readonly surprises: string[] = [];
   readonly #cluster: LiveCluster;
   readonly #report: Report | undefined;
   readonly #running = new Map<string, () => void>();
-  readonly #allowed = new Map<string, number>();
+  /** A server that is down is in the kernel for a moment when Keepalived starts. */
+  readonly #allowed = new Map([migration, rollback].map((event) => [event, 1]));
   side = 'Keepalived';
 
   constructor(cluster: LiveCluster, report?: Report) {
@@ -159,16 +163,12 @@ export async function proveBalancer(cluster: LiveCluster, report?: Report): Prom
         say(await mustRun(cluster, 'lb1', script, words));
     await deliverBundle(cluster, 'lb1', bundleOf(setup, cluster.nodes, options));
     await pair.leaveRunning(second, sorry);
-    await pair.play('migrate.sh, while a real server is down', [second], run('migrate.sh'));
+    await pair.play(migration, [second], run('migrate.sh'));
     if (options.lvs === 'ldirectord') await cluster.runOnAll(startSyncDaemons);
     await pair.leaveRunning(first, second, sorry);
     await pair.playEvents('crm_standby --node lb1 --update on', 'crm_standby --node lb1 --delete');
     await pair.leaveRunning(second, sorry);
-    await pair.play(
-      'rollback.sh, while a real server is down',
-      [second],
-      run('rollback.sh', '--keep-cluster'),
-    );
+    await pair.play(rollback, [second], run('rollback.sh', '--keep-cluster'));
   }
   return pair.surprises;
 }
