@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { VmacKeeping } from '../../../src/translation.ts';
 import { bundleOf, deliverBundle, mustRun, runScript } from '../harness/bundle.ts';
 import { type Setup, startKeepalived, waitForHolder } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, pause } from '../harness/live-cluster.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { requireCluster } from '../harness/require-cluster.ts';
 import { watched } from '../harness/watched.ts';
 
@@ -29,8 +29,8 @@ describe.skipIf(!requireCluster()).each(families)('a virtual MAC address for $ad
     const booted = await LiveCluster.boot(`vmac-${process.pid}-${vmac}`, nodes);
     cluster = booted;
     await startKeepalived(booted, setup);
-    // What a new client loses with Keepalived is not the migration's.
-    await watched(booted, 'Keepalived alone', [address], () => pause(6000));
+    // The backup's interface for IPv6 answers ARP for its node, and so draws the virtual MAC address there for a moment.
+    await booted.run('lb1', 'ping -c 1 lb2');
     await deliverBundle(booted, 'lb1', bundleOf(setup, nodes, { vmac }));
     return booted;
   }
