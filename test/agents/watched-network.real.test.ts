@@ -36,7 +36,7 @@ function trackLinks(host: RoutingHost, names: readonly string[]): (name: string)
   };
 }
 
-const route = { destination: '203.0.113.0/24', options: 'via 198.51.100.254' };
+const route = { destination: '203.0.113.0/24', options: 'dev eth0 src 198.51.100.7' };
 
 /** Starts the addresses where Pacemaker believes that they run, or has been told to leave them alone. */
 function startAddresses(
@@ -124,7 +124,8 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
         writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
         host.ip(['address del 198.51.100.1/24 dev eth0']);
         await expect.poll(() => existsSync(asked), soon).toBe(true);
-        expect(host.run(['pgrep', '-f', '^/bin/sh .*(/IPaddr2|AGENT.) monitor']).output).toBe('');
+        const watcher = readFileSync(join(host.folder, 'state/kp2pcm/alive'), 'utf8').split(' ')[0] ?? '';
+        expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
         expect(monitor()).toBe(statuses.notRunning);
         expect(ownOf(host)).toEqual([]);
       },

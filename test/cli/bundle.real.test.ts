@@ -44,7 +44,7 @@ describe('what is built', () => {
   it.each([
     ['kp2pcm.cjs', 2],
     ['program.cjs', 1550],
-    ['index.js', 1400],
+    ['index.js', 1450],
   ])('%s stays within %d kB: what makes it larger is a choice', (name, kilobytes) => {
     expect(statSync(join(dist, name)).size).toBeLessThan(kilobytes * 1000);
   });

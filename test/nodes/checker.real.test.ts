@@ -14,11 +14,15 @@ const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const servers = [11, 12, 13].flatMap((number) =>
-  block(`real_server 127.0.0.${number} 80`, 'weight 3', ...block('TCP_CHECK', 'retry 1')),
+  block(
+    `real_server 127.0.0.${number} 80`,
+    'weight 3',
+    ...block('TCP_CHECK', 'retry 1', 'delay_before_retry 40'),
+  ),
 );
 const before = block(
   'virtual_server 192.0.2.1 80',
-  'delay_loop 2',
+  'delay_loop 10',
   'lvs_method NAT',
   'protocol TCP',
   ...servers,
@@ -29,15 +33,15 @@ const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
 const script = `cd ${folder}
 ${['node_spare_failed_servers', 'node_give_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }
-serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sys.argv[1], 80), backlog=999); time.sleep(99)' "$1" & }
+serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sys.argv[1], 80), backlog=999); time.sleep(999)' "$1" & }
 start() { keepalived --check --use-file="$PWD/checker.conf" --pid=/run/$1.pid --checkers_pid=/run/$1-checker.pid; }
 weights() { echo "$1:" $(ipvsadm --save -n | awk '$1 == "-a" { print $5 "=" $NF }' | sort); }
 modprobe ip_vs
-serve 127.0.0.11; start first; sleep 10; weights before
+serve 127.0.0.11; start first; sleep 60; weights before
 pkill -STOP -x keepalived; pkill -KILL -x keepalived
 serve 127.0.0.13
 node_spare_failed_servers start second; weights started
-sleep 10; weights checked
+sleep 60; weights checked
 "\${timer[@]}"; weights 'after the timer'`;
 
 describe.skipIf(

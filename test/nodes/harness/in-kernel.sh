@@ -26,7 +26,7 @@ run_in_kernel() { # SLOWER COMMANDS
   cat >"$work/init" <<END
 #!/bin/bash
 $(export -p)
-export KP2PCM_KERNEL=user-mode
+export KP2PCM_KERNEL=user-mode MODPROBE_OPTIONS='-d $work'
 mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
 mount -t devtmpfs dev /dev; mkdir /dev/{pts,shm}; mount -t devpts devpts /dev/pts; ln -s /proc/self/fd /dev/fd
 echo '$work/modprobe' >/proc/sys/kernel/modprobe
@@ -60,6 +60,6 @@ echo "In a user-mode kernel. While it works, its clock is $slower times slower."
 : >"$work/said"
 tail -f -s 0.1 "$work/said" &
 status=0
-run_in_kernel "$slower" "modprobe -d '$work' ipv6 && ip link set lo up && $(printf '%q ' "$@")" || status=$?
+run_in_kernel "$slower" "modprobe ipv6 && ip link set lo up && $(printf '%q ' "$@")" || status=$?
 sleep 0.3
 exit "$status"
