@@ -152,6 +152,16 @@ describe.skipIf(!requireTool('python3'))('what Pacemaker believes of a node', ()
     expect(await askedFor({})).toEqual([refresh]);
   });
 
+  it('keeps the attribute of a resource that has been stopped as long as a transition runs', async () => {
+    await askedFor({ leader: 'S_TRANSITION_ENGINE' });
+    stage.of('stop', 'a');
+    const asked = () => readFileSync(join(stage.folder, 'asked'), 'utf8');
+    await new Promise((resolve) => setTimeout(resolve, 2000));
+    expect(asked()).toBe('');
+    stage.program('bin/crmadmin', '#!/bin/sh\necho S_IDLE\n');
+    await expect.poll(asked, soon).toContain('attrd_updater -n kp_a -D');
+  });
+
   it('is left alone in maintenance, while a transition runs, and where the address is not managed', async () => {
     const wrong = { isOn: 'lb2' };
     expect(await askedFor({ ...wrong, maintenance: 'cluster' })).toEqual([]);

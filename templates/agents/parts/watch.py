@@ -401,7 +401,13 @@ class Watch:
                 one.due = 0.0
 
     def read_resources(self, now):
-        for attribute in [name for name, until in self.leaving.items() if now >= until]:
+        over = [name for name, until in self.leaving.items() if now >= until]
+        cluster = cluster_in_charge() if over else None
+        if cluster is not None and not is_idle(cluster):
+            # The node may just be returning, with addresses that come before its resources: they would leave again.
+            self.leaving.update(dict.fromkeys(over, now + KEPT_S))
+            over = []
+        for attribute in over:
             del self.leaving[attribute]
             ask("attrd_updater", "-n", attribute, "-D", "-d", "0")
         try:
