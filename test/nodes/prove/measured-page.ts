@@ -28,7 +28,7 @@ export function measuredPage(page: string, all: Results): string {
   const worst = (row: EventRow) =>
     row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, two owners for ${twoOwners(row)}`;
   return fillMarkedBlocks(page, {
-    moves: eventTable(moves, [...away, both]),
+    moves: eventTable(moves, [...away, ...after.slice(1), both]),
     reactions: eventTable([...idle, ...reactions], [...away, ...after, both]),
     timers: eventTable(timers, [
       ['Keepalived: away', 'Keepalived', worst],
@@ -68,6 +68,7 @@ function eventTable(rows: readonly EventRow[], columns: readonly Column[]): stri
         own
           .filter(({ cluster }) => cluster.startsWith(side))
           .map(said)
+          .filter((text) => text !== '')
           .join(', ') || '–',
     ),
   ]);
