@@ -175,11 +175,11 @@ describe('the agent ocf:kp2pcm:notify', () => {
 
   it('returns at once, whatever the scripts do, and begins those of the next change when they have ended', () => {
     const scripts = allScripts();
-    const slow = program('slow', `#!/bin/sh\nsleep 3\necho slow >>${record}\n`);
-    const begun = Date.now();
+    const waiting = `until [ -e ${record}.go ]; do sleep 0.05; done; sleep 1`;
+    const slow = program('slow', `#!/bin/sh\n${waiting}\necho slow >>${record}\n`);
     clone('start', { ...scripts, notify_backup: slow, notify: '' });
     member('start');
-    expect(Date.now() - begun).toBeLessThan(2500);
+    writeFileSync(`${record}.go`, '');
     expect(recorded(2)).toEqual(['slow', 'master']);
   });
 

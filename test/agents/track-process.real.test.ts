@@ -104,8 +104,8 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () =
     await stage.told('a', ['1', '0']);
     await run(own);
     await end(child);
-    await end(started[1]);
     const ended = Date.now();
+    await end(started[1]);
     await stage.told('a', ['1', '0', '1']);
     expect(Date.now() - ended).toBeGreaterThan(500);
     expect(stage.attributes('kp_two')).toEqual(['1']);
@@ -113,18 +113,18 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () =
 
   it('forgets a change that does not last', async () => {
     const child = await run(own);
-    stage.start('a', { process: own, match: 'command', terminate_delay: '1.5' });
+    stage.start('a', { process: own, match: 'command', terminate_delay: '4' });
     // It shows when the process looks.
     stage.start('b', { process: own, match: 'command' });
-    await stage.told('a', ['0']);
+    for (const name of ['a', 'b']) await stage.told(name, ['0']);
     await end(child);
     await stage.told('b', ['0', '1']);
     const next = await run(own);
     await stage.told('b', ['0', '1', '0']);
     await sleep(500);
-    await end(next);
     const ended = Date.now();
+    await end(next);
     await stage.told('a', ['0', '1']);
-    expect(Date.now() - ended).toBeGreaterThan(1400);
+    expect(Date.now() - ended).toBeGreaterThan(3900);
   });
 });

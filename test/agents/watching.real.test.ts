@@ -88,9 +88,10 @@ describe.skipIf(!requireTool('python3'))('the process that looks after all that 
     stage.program('bin/attrd_updater', `#!/bin/sh\necho >>${tries}\nexit 1\n`);
     for (const name of ['a', 'b', 'c']) stage.start(name, check);
     await expect.poll(() => existsSync(tries) && readFileSync(tries, 'utf8').length, soon).toBeGreaterThan(1);
+    const begun = Date.now();
     const { length } = readFileSync(tries, 'utf8');
     await new Promise((resolve) => setTimeout(resolve, 500));
-    expect(readFileSync(tries, 'utf8').length - length).toBeLessThan(2);
+    expect(readFileSync(tries, 'utf8').length - length).toBeLessThan(1 + (Date.now() - begun) / 1000);
     stage.program('bin/attrd_updater', updater);
     for (const name of ['a', 'b', 'c']) await stage.told(name, ['0']);
   });

@@ -53,12 +53,10 @@ describe("what pacemaker's unit does at its start", () => {
       const [, quoted = ''] = /^ExecStartPre=\/bin\/sh -c "(.*)"$/m.exec(lines.join('\n')) ?? [];
       // As systemd reads it.
       const script = quoted.replaceAll('%%', '%').replaceAll('$$', '$').replaceAll(/\\(.)/g, '$1');
-      const before = performance.now();
-      execFileSync('sh', ['-c', script.replace('/proc/uptime', uptime)]);
-      return (performance.now() - before) / 1000;
+      const played = script.replace('/proc/uptime', uptime).replace('/usr/bin/sleep', 'echo');
+      return execFileSync('sh', ['-c', played], { encoding: 'utf8' });
     };
-    expect(wait(100)).toBeLessThan(0.9);
-    expect(wait(101)).toBeGreaterThan(0.9);
+    expect([wait(100), wait(101), wait(130)]).toEqual(['', '1\n', '30\n']);
     rmSync(folder, { recursive: true });
   });
 });

@@ -13,12 +13,9 @@ import { harnessFile } from './harness/keeper-process.ts';
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const servers = [11, 12, 13].flatMap((number) =>
-  block(
-    `real_server 127.0.0.${number} 80`,
-    'weight 3',
-    ...block('TCP_CHECK', 'retry 1', 'delay_before_retry 40'),
-  ),
+// The first check comes at a random time, and decides alone. Of a silent server it takes until its timeout.
+const servers = ['127.0.0.11', '198.51.100.12', '127.0.0.13'].flatMap((address) =>
+  block(`real_server ${address} 80`, 'weight 3', ...block('TCP_CHECK', 'connect_timeout 30')),
 );
 const before = block(
   'virtual_server 192.0.2.1 80',
@@ -29,7 +26,7 @@ const before = block(
 );
 const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
 
-/** Of three real servers one runs, one is down, and one recovers while Keepalived is replaced. */
+/** Of three real servers one runs, one is silent, and one recovers while Keepalived is replaced. */
 const script = `cd ${folder}
 ${['node_spare_failed_servers', 'node_give_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }
@@ -37,9 +34,10 @@ serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sy
 start() { keepalived --check --use-file="$PWD/checker.conf" --pid=/run/$1.pid --checkers_pid=/run/$1-checker.pid; }
 weights() { echo "$1:" $(ipvsadm --save -n | awk '$1 == "-a" { print $5 "=" $NF }' | sort); }
 modprobe ip_vs
+ip link add silent up type dummy; ip address add 198.51.100.1/24 dev silent
 serve 127.0.0.11; start first; sleep 60; weights before
 pkill -STOP -x keepalived; pkill -KILL -x keepalived
-serve 127.0.0.13
+serve 127.0.0.13; sleep 5
 node_spare_failed_servers start second; weights started
 sleep 60; weights checked
 "\${timer[@]}"; weights 'after the timer'`;
@@ -61,7 +59,7 @@ describe.skipIf(
     });
     expect(stdout.split('\n').slice(1, -1), stderr).toEqual([
       'before: 127.0.0.11:80=3',
-      'started: 127.0.0.11:80=3 127.0.0.12:80=0 127.0.0.13:80=0',
+      'started: 127.0.0.11:80=3 127.0.0.13:80=0 198.51.100.12:80=0',
       'checked: 127.0.0.11:80=3 127.0.0.13:80=0',
       'after the timer: 127.0.0.11:80=3 127.0.0.13:80=3',
     ]);
