@@ -1,17 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type BraceStyle, printConfiguration } from '../../grammar/print.ts';
+import { printConfiguration } from '../../grammar/print.ts';
 import { configurationOf, configurations, directive, printed, word } from './configurations.ts';
 import { edited, edits } from './edits.ts';
 import { astOf, meaningOf, readMeaning } from './reading-of.ts';
 import { fixtureSubjects } from './subjects.ts';
 
-const braceStyles: readonly BraceStyle[] = ['same line', 'glued', 'own line', 'one line'];
-const styles = fc.record({
-  indent: fc.constantFrom('', ' ', '    ', '\t', ' \t '),
-  braces: fc.constantFrom(...braceStyles),
-  runsOn: fc.boolean(),
-});
+const styles = fc.record({ indent: fc.constantFrom('', ' ', '    ', '\t', ' \t ') });
 
 /** Each text that the fixtures have. */
 const texts = fixtureSubjects.flatMap(({ input }) =>
@@ -22,7 +17,7 @@ const texts = fixtureSubjects.flatMap(({ input }) =>
 );
 
 describe('what the printer prints', () => {
-  it('is read back as the same configuration, in every style', () => {
+  it('is read back as the same configuration, with any indentation', () => {
     fc.assert(
       fc.property(configurations, styles, (ast, style) => {
         expect(readMeaning(printConfiguration(ast, style))).toEqual(meaningOf(ast));
@@ -54,22 +49,12 @@ describe('what the printer prints', () => {
     );
   });
 
-  it('has the braces where the style says', () => {
+  it('has the { on the line of its keyword, and the content indented', () => {
     const entry = directive([word('10.0.0.1')]);
     const list = directive([word('virtual_ipaddress')], [entry]);
     const ast = configurationOf([directive([word('vrrp_instance'), word('V')], [list, entry])]);
-    const inStyle = (braces: BraceStyle, runsOn = false) =>
-      printConfiguration(ast, { braces, runsOn, indent: ' ' });
-    expect(inStyle('same line')).toBe(
+    expect(printConfiguration(ast, { indent: ' ' })).toBe(
       'vrrp_instance V {\n virtual_ipaddress {\n  10.0.0.1\n }\n 10.0.0.1\n}\n',
-    );
-    expect(inStyle('glued')).toBe('vrrp_instance V{\n virtual_ipaddress{\n  10.0.0.1\n }\n 10.0.0.1\n}\n');
-    expect(inStyle('own line')).toBe(
-      'vrrp_instance V\n{\n virtual_ipaddress\n {\n  10.0.0.1\n }\n 10.0.0.1\n}\n',
-    );
-    expect(inStyle('one line')).toBe('vrrp_instance V {\n virtual_ipaddress { 10.0.0.1 }\n 10.0.0.1\n}\n');
-    expect(inStyle('same line', true)).toBe(
-      'vrrp_instance V {\n virtual_ipaddress {\n  10.0.0.1\n } 10.0.0.1\n}\n',
     );
   });
 });

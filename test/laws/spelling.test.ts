@@ -46,6 +46,19 @@ describe('layout', () => {
     );
   });
 
+  it('spaces and line ends before and after a brace change nothing', () => {
+    const gaps = fc.infiniteStream(fc.constantFrom('', ' ', '\n'));
+    fc.assert(
+      fc.property(written, gaps, ({ meaning, lines }, stream) => {
+        fc.pre(!lines.some((line) => isOpen(line) || hasBackslash(line) || line.endsWith('$')));
+        const gap = () => stream.next().value;
+        const relaid = joined(lines).replace(/ \{\n|(?<=\n) *\}\n/g, (brace) => gap() + brace.trim() + gap());
+        expect(readMeaning(relaid)).toEqual(meaning);
+      }),
+      { numRuns: 200 },
+    );
+  });
+
   it('pieces in other files, cut out at any lines, also within blocks, change nothing', () => {
     fc.assert(
       fc.property(written, fc.array(fc.nat(), { maxLength: 6 }), ({ meaning, lines }, cuts) => {
