@@ -10,7 +10,7 @@ import {
   type Word,
 } from './ast/nodes.ts';
 import { parserFindings } from './reader/findings.ts';
-import { type LogicalText, placeOf } from './reader/logical-text.ts';
+import { type LogicalText, mappedSpan } from './reader/logical-text.ts';
 import {
   type Diagnostic,
   type Finding,
@@ -22,12 +22,7 @@ import {
   spanBetween,
 } from './source/diagnostic.ts';
 
-/** Makes the AST of the parser's tree. Every token of the text ends up in a node. */
-function buildAst(tree: CstNode, logical: LogicalText): ConfigurationAst {
-  return { kind: 'configuration', statements: statementsOf(tree, logical) };
-}
-
-/** The statements of a rule come sorted by kind; the line that each starts on gives their order back. */
+/** Every token ends up in a node. Those of a rule come sorted by kind; the line that each starts on gives their order back. */
 function statementsOf(node: CstNode, logical: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
   for (const child of nodes(node, 'directive')) {
@@ -93,7 +88,10 @@ function emptyWord(open: IToken | undefined, logical: LogicalText): Word {
 function spanOf(token: IToken, logical: LogicalText): Span {
   // A brace's token holds the line feed after it.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
-  return placeOf(logical, lineOf([token]), (token.startColumn ?? 1) - 1, length);
+  const line = logical.lines[lineOf([token])];
+  if (!line) throw new Error('a token outside the logical text');
+  const start = (token.startColumn ?? 1) - 1;
+  return mappedSpan(line, start, start + length);
 }
 
 /** The logical line, from 0, of the first of some tokens. */
@@ -217,12 +215,11 @@ export function parse(logical: LogicalText): Reported<ConfigurationAst> {
   // Every text matches the tokens and every token sequence the grammar: an error here is ours, not the user's.
   const problem = errors[0]?.message ?? parser.errors[0]?.message;
   if (problem !== undefined) throw new Error(`the grammar does not cover this text: ${problem}`);
-  const value = buildAst(tree, logical);
-  const diagnostics: Diagnostic[] = [];
-  const missing = missingCloses(value.statements);
-  diagnostics.push(...missing.map(closeMissingBefore));
-  inspect(value.statements, diagnostics, missing.length > 0);
-  return { value, diagnostics };
+  const statements = statementsOf(tree, logical);
+  const missing = missingCloses(statements);
+  const diagnostics = missing.map(closeMissingBefore);
+  inspect(statements, diagnostics, missing.length > 0);
+  return { value: { kind: 'configuration', statements }, diagnostics };
 }
 
 function inspect(statements: readonly Statement[], diagnostics: Diagnostic[], isExplained: boolean): void {

@@ -145,29 +145,23 @@ export function cursorOf(name: string, content: FileContent & { kind: 'text' }, 
   let offset = 0;
   let line = 0;
   let rest: { text: string; column: number } | undefined;
-  // Undefined where Keepalived drops the piece.
-  const piece = (from: { text: string; column: number }): MappedText | undefined => {
-    const taken = fitting(from.text, bytes);
-    const isWhole = taken === from.text.length;
-    rest = isWhole ? undefined : { text: from.text.slice(taken), column: from.column + taken };
-    if (!isWhole && dropsBadLines(release)) return undefined;
-    const [text = '', afterNul] = from.text.slice(0, taken).split('\0', 2);
-    if (afterNul !== undefined && dropsBadLines(release)) return undefined;
-    return verbatimText(text.replace(/\r+$/, ''), name, line, from.column);
-  };
   const next = (): MappedText | undefined => {
-    for (;;) {
+    while (rest || offset < text.length) {
       if (!rest) {
-        if (offset >= text.length) return undefined;
         const feed = text.indexOf('\n', offset);
         const end = feed < 0 ? text.length : feed;
         rest = { text: text.slice(offset, end), column: 1 };
         offset = end + 1;
         line++;
       }
-      const taken = piece(rest);
-      if (taken) return taken;
+      const { text: unread, column } = rest;
+      const taken = fitting(unread, bytes);
+      rest = taken < unread.length ? { text: unread.slice(taken), column: column + taken } : undefined;
+      const [piece = '', afterNul] = unread.slice(0, taken).split('\0', 2);
+      const isDropped = (rest !== undefined || afterNul !== undefined) && dropsBadLines(release);
+      if (!isDropped) return verbatimText(piece.replace(/\r+$/, ''), name, line, column);
     }
+    return undefined;
   };
   return { name, text, next };
 }

@@ -3,7 +3,6 @@ import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
 import { bufferBytes, dropsBadLines, fitting } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
-import { limits } from './logical-text.ts';
 
 type Text = FileContent & { kind: 'text' };
 
@@ -84,8 +83,7 @@ function firstLongLine(text: string, bytes: number): number | undefined {
   for (let start = 0; start < text.length; ) {
     const feed = text.indexOf('\n', start);
     const end = feed < 0 ? text.length : feed;
-    if ((end - start) * 3 > limits.lineBytes && fitting(text.slice(start, end), bytes) < end - start)
-      return start;
+    if (fitting(text.slice(start, end), bytes) < end - start) return start;
     start = end + 1;
   }
   return undefined;

@@ -1,4 +1,4 @@
-import { findings } from '../source/diagnostic.ts';
+import { codesOf, findings } from '../source/diagnostic.ts';
 
 /** What can be said while the text is read, before any keyword is understood. */
 export const readerFindings = findings({
@@ -59,10 +59,7 @@ export const readerFindings = findings({
 });
 
 /** With one of these a file is missing. */
-export const missingIncludes: ReadonlySet<string> = new Set([
-  readerFindings.includeNotRead.code,
-  readerFindings.includeMatchesNothing.code,
-]);
+export const missingIncludes = codesOf(readerFindings.includeNotRead, readerFindings.includeMatchesNothing);
 
 /** With one of these it is uncertain whether all files were read, each for its own node. */
 export const doubtfulIncludes: ReadonlySet<string> = new Set([

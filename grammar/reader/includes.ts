@@ -99,24 +99,20 @@ function isSomethingElse(text: string): boolean {
 export function openFile(path: string, files: FileTree, release: Release): Reported<FileCursor | undefined> {
   const content = files.read(path);
   const name = path === '-' ? '<stdin>' : path;
-  if (content.kind === 'text' && isSomethingElse(content.text))
-    return {
-      value: undefined,
-      diagnostics: [
-        report(readerFindings.unreadableFile, {
-          summary: `${name} is no configuration: it has ${content.text.length} characters, and begins without a keyword`,
-          help: 'give the keepalived.conf of the node',
-        }),
-      ],
-    };
-  if (content.kind === 'text') {
-    const elsewhere = content.link === undefined ? [] : [fromThisMachine(content.link, undefined, name)];
-    const diagnostics = [...elsewhere, ...remarksOn(name, content, release)];
-    return { value: cursorOf(name, content, release), diagnostics };
-  }
-  const summary = `${name} ${reasonOf(content)}`;
-  const help = content.remedy ?? remedyOf(content);
-  return { value: undefined, diagnostics: [report(readerFindings.unreadableFile, { summary, help })] };
+  const refused = (summary: string, help: string | undefined) => ({
+    value: undefined,
+    diagnostics: [report(readerFindings.unreadableFile, { summary, help })],
+  });
+  if (content.kind !== 'text')
+    return refused(`${name} ${reasonOf(content)}`, content.remedy ?? remedyOf(content));
+  if (isSomethingElse(content.text))
+    return refused(
+      `${name} is no configuration: it has ${content.text.length} characters, and begins without a keyword`,
+      'give the keepalived.conf of the node',
+    );
+  const elsewhere = content.link === undefined ? [] : [fromThisMachine(content.link, undefined, name)];
+  const diagnostics = [...elsewhere, ...remarksOn(name, content, release)];
+  return { value: cursorOf(name, content, release), diagnostics };
 }
 
 /**
@@ -161,14 +157,16 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const path = isOwn ? inOwnTree(request.path, pattern) : resolvePath(request.directory, pattern);
   const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
-  const paths = wildcard ? files.match(globbed(path, release)) : [path];
+  // Before 1.3.8 braces are plain characters of a pattern.
+  const glob = takes(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
+  const paths = wildcard ? files.match(glob) : [path];
   const diagnostics: Diagnostic[] = [];
-  const lack = wildcard ? lackOf(globbed(path, release), paths, files) : undefined;
+  const lack = wildcard ? lackOf(glob, paths, files) : undefined;
   if (lack && (paths.length === 0 || isFatal(keyword, lack)))
     diagnostics.push(nothingMatches(keyword, pattern, lack, at));
   if (isElsewhere && paths.some((found) => files.read(found).kind !== 'missing'))
     diagnostics.push(fromThisMachine(pattern, at));
-  if (globbed(path, release) !== path) diagnostics.push(formNotKnown(release, 'includeBraces', at));
+  if (glob !== path) diagnostics.push(formNotKnown(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
   for (const found of paths) {
     if (open.includes(found) || open.length >= limits.nestedIncludes) {
@@ -183,11 +181,6 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
     } else diagnostics.push(notRead(keyword, found, content, at));
   }
   return { value: diagnostics.some(({ severity }) => severity === 'error') ? [] : cursors, diagnostics };
-}
-
-/** Before 1.3.8 braces are plain characters of a pattern. */
-function globbed(pattern: string, release: Release): string {
-  return takes(release, 'includeBraces') ? pattern : pattern.replace(/[{}]/g, '\\$&');
 }
 
 type Lack = 'no-match' | 'missing' | 'alternative';

@@ -18,7 +18,7 @@ export interface MappedText {
 }
 
 /** A text as it is in a file, from `column` of `line` on. */
-export function verbatimText(text: string, file: string, line: number, column = 1): MappedText {
+export function verbatimText(text: string, file: string, line: number, column: number): MappedText {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
@@ -110,13 +110,6 @@ export interface ReaderLine {
   /** False when Keepalived passes it over (a condition that does not hold, a file that is not there). */
   readonly effective: boolean;
   readonly span: Span;
-}
-
-/** The place in the input of `length` characters from `column` (from 0) of logical line `line` (from 0). */
-export function placeOf(logical: LogicalText, line: number, column: number, length: number): Span {
-  const mapped = logical.lines[line];
-  if (!mapped) throw new Error(`the logical text has no line ${line}`);
-  return mappedSpan(mapped, column, column + length);
 }
 
 /** Guards of the reader: far above any real configuration, low enough to stop a runaway at once. */

@@ -152,9 +152,8 @@ class LineReader {
 
   private fromQueue(next: Queued | undefined): MappedText | undefined {
     if (next?.ofDefinition) this.includeAsItStood = isInclude(next.line.text);
-    if (!next?.round) return next?.line;
-    for (const { name, value } of next.round) this.definitions.set(name, [value]);
-    return next.line;
+    for (const { name, value } of next?.round ?? []) this.definitions.set(name, [value]);
+    return next?.line;
   }
 
   private fromFile(file: OpenFile): MappedText | undefined {
@@ -222,14 +221,11 @@ class LineReader {
   private applyCondition(line: MappedText): MappedText | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
     if (!match || !this.takesForm('condition', line)) return line;
-    if (match[1] === '^' && !this.takesForm('exclusion', line)) {
-      this.note('condition', `@^${match[2] ?? ''}`, false, line);
-      return undefined;
-    }
+    const isKnown = match[1] !== '^' || this.takesForm('exclusion', line);
     const effective = (match[2] === this.request.configId) !== (match[1] === '^');
     const rest = sliceMapped(line, match[0].length);
-    if (effective && rest.text !== '') return rest;
-    this.note('condition', `@${match[1] ?? ''}${match[2] ?? ''}`, false, line);
+    if (isKnown && effective && rest.text !== '') return rest;
+    this.note('condition', `@${match[1]}${match[2]}`, false, line);
     return undefined;
   }
 

@@ -12,8 +12,7 @@ export interface Span {
 
 /** Sorts spans as a reader meets them: by file, then line, then column. */
 function compareSpans(a: Span, b: Span): number {
-  if (a.file !== b.file) return a.file < b.file ? -1 : 1;
-  return a.line - b.line || a.column - b.column;
+  return compareText(a.file, b.file) || a.line - b.line || a.column - b.column;
 }
 
 /** The smallest span from the start of `first` to the end of `last`; both in one file. */
@@ -102,7 +101,6 @@ export interface ReportDetails {
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
-/** Makes a diagnostic of a finding. */
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
   const { summary, after = 'After the migration it is the same.', at, notes, help, suggestion } = details;
   const isOfToday = finding.isOfToday || details.after !== undefined;
