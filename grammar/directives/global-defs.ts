@@ -265,7 +265,6 @@ iproute_usr_dir <DIR> | path | 2.3.2 | iproute2 tables directory (distribution).
 iproute_etc_dir <DIR> | path | 2.3.2 | iproute2 tables directory (administrator). | default: build time
 `;
 
-/** global_defs { } */
 export const globalDefsKeywords = keywords`
 ${notificationKeywords}
 ${vrrpDefaultKeywords}

@@ -10,7 +10,6 @@ import {
   vrrpTrackProcessKeywords,
 } from './vrrp-instance.ts';
 
-/** garp_group { } */
 const garpGroupKeywords = keywords`
 garp_interval <DECIMAL> | timer seconds | 1.2.21 | Gap between gratuitous ARPs.
   | default: 0 | limits: 0..2147.483647
@@ -20,7 +19,6 @@ interface <IFNAME> | string | 1.2.21 | One interface with its own limit.
 interfaces | words | 1.2.21 | Interfaces sharing one limit.
 `;
 
-/** track_group { } */
 const trackGroupKeywords = keywords`
 group | words | 2.0.3 | Members of the set; at least one.
   | repeat: first-wins | notes: one only; every word is an instance name

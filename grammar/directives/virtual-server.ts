@@ -38,7 +38,6 @@ function checkerKeywords(releases: Readonly<Record<string, string>>, since?: str
   });
 }
 
-/** MISC_CHECK { }: a command */
 const miscCheckKeywords = keywords`
 ${repetitionKeywords}
 misc_path <SCRIPT> | script | <=1.2.1 | Command; exit 0 is up, 1 down, with misc_dynamic 2..255 is up with a
@@ -51,7 +50,6 @@ misc_dynamic | flag | <=1.2.1 | The exit code sets the weight of the server.
 user <USER> [GROUP] | user | 1.3.0 | User that runs the command. | minArgs: 0 | default: script_user
 `;
 
-/** SMTP_CHECK { } */
 const smtpCheckKeywords = keywords`
 helo_name <NAME> | string | <=1.2.1 | Name for the HELO greeting.
   | minArgs: 0 | default: smtpchecker.keepalived.org
@@ -64,7 +62,6 @@ host | block | <=1.2.1 | One more host to check.
   | children: ${checkerKeywords({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
 `;
 
-/** UDP_CHECK { } */
 const udpCheckKeywords = keywords`
 ${checkerKeywords({}, '2.1.0')}
 payload <HEX...> | hex | 2.2.0 | Bytes to send. | minArgs: 0 | default: empty | range: spaces allowed
@@ -74,7 +71,6 @@ min_reply_length <UINT> | uint | 2.2.0 | Minimum length of the reply. | default:
 max_reply_length <UINT> | uint | 2.2.0 | Maximum length of the reply. | default: 255 | limits: 0..65535
 `;
 
-/** DNS_CHECK { } */
 const dnsCheckKeywords = keywords`
 ${checkerKeywords(
   { '1.3.7': 'bind_if delay_before_retry warmup delay_loop alpha', '2.0.11': 'log_all_failures' },
@@ -84,7 +80,6 @@ type A NS CNAME SOA MX TXT AAAA RRSIG DNSKEY | enum | 1.3.0 | Record type to ask
 name <NAME> | string | 1.3.0 | Name to ask for. | default: . (root) | repeat: first-wins
 `;
 
-/** FILE_CHECK { }: a tracked file */
 const fileCheckKeywords = keywords`
 track_file <NAME> | string | 2.1.0 | The track_file to follow. | notes: defined earlier
 weight <INT> [reverse / noreverse] | int | 2.1.0 | Multiplier of the file's value.
@@ -92,13 +87,11 @@ weight <INT> [reverse / noreverse] | int | 2.1.0 | Multiplier of the file's valu
   | range: newer releases than 2.2 stop at 65535
 `;
 
-/** BFD_CHECK { }: a BFD session */
 const bfdCheckKeywords = keywords`
 name <NAME> | string | 2.0.0 | The bfd_instance to follow. | minArgs: 0 | notes: defined earlier
 alpha | bool | 2.0.0 | Treat the server as down until the session is up. | default: real server
 `;
 
-/** url { } */
 const urlKeywords = keywords`
 path <PATH> | string | <=1.2.1 | Path to request. | default: none: url ignored
 digest <HEX32> | hex | <=1.2.1 | Expected MD5 of the body.
@@ -159,7 +152,6 @@ FILE_CHECK | block | 2.1.0 | Check by a tracked file. | children: ${fileCheckKey
 BFD_CHECK | block | 2.0.0 | Check by a BFD session. | children: ${bfdCheckKeywords}
 `;
 
-/** real_server { } of a virtual server */
 const realServerKeywords = keywords`
 weight <UINT> | uint | <=1.2.1 | Share of the connections.
   | default: virtual server weight | limits: 0..2147483647 | range: newer releases than 2.2 stop at 65535
@@ -182,7 +174,6 @@ snmp_name <NAME> | string | 2.2.3 | Name shown by SNMP. | minArgs: 0 | default: 
 ${checks}
 `;
 
-/** SSL { } */
 export const sslKeywords = keywords`
 password <STRING> | string | <=1.2.1 | Password of the private key. | minArgs: 0 | default: none
 ca <PATH> | path | <=1.2.1 | File of accepted certification authorities. | minArgs: 0 | default: none
@@ -190,7 +181,6 @@ certificate <PATH> | path | <=1.2.1 | File of the client certificate. | minArgs:
 key <PATH> | path | <=1.2.1 | File of the private key. | minArgs: 0 | default: none
 `;
 
-/** virtual_server { } */
 export const virtualServerKeywords = keywords`
 ip_family inet / inet6 | enum | 1.2.20 | Address family of a service given by fwmark. | default: deduced
 protocol TCP / UDP / SCTP | enum | <=1.2.1 | Transport protocol of the service.

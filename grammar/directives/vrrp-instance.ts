@@ -1,6 +1,5 @@
 import { keywords } from './spec.ts';
 
-/** vrrp_sync_group { } */
 export const vrrpSyncGroupKeywords = keywords`
 group | words | <=1.2.1 | Instances that change state together; unknown names are warned about and ignored.
   | repeat: first-wins
@@ -28,7 +27,6 @@ sync_group_tracking_weight | flag | 2.0.0 | Allow weighted tracking (floating pr
 notify_priority_changes | bool | 2.2.0 | Default of notify_priority_changes for the members. | default: global
 `;
 
-/** vrrp_script { } */
 export const vrrpScriptKeywords = keywords`
 script <SCRIPT> | script | <=1.2.1 | The command; exit code 0 means up.
   | minArgs: 0 | default: none: block removed
@@ -52,7 +50,6 @@ init_fail | flag | 1.3.2 | Treat the script as failed until its first results.
   | notes: no effect in 2.x: the later track_script entry resets it, and one success is enough
 `;
 
-/** vrrp_track_process { } */
 export const vrrpTrackProcessKeywords = keywords`
 process <PATH or NAME> [ARG]... | string | 2.0.11 | Program to look for.
   | default: none: block removed | repeat: first-wins
@@ -75,7 +72,6 @@ full_command | flag | 2.0.11 | Match the full command line instead of the proces
   | notes: comm name (15 chars) is matched otherwise
 `;
 
-/** track_file { } */
 export const trackFileKeywords = keywords`
 file <PATH> | path | 2.1.0 | File to monitor; it starts with an integer.
   | minArgs: 0 | default: none: block removed | repeat: first-wins
@@ -87,7 +83,6 @@ init_file [INT] [overwrite] | tokens | 2.1.0 | Create (or overwrite) the file wi
   | default: not created
 `;
 
-/** bfd_instance { } */
 export const bfdInstanceKeywords = keywords`
 source_ip <ADDR> | addr | 2.0.0 | Local address of the session. | default: unset
 neighbor_ip <ADDR> | addr | 2.0.0 | Address of the neighbour. | default: none: mandatory
@@ -165,7 +160,6 @@ track_bfd | entries of track | 2.0.0 | bfd_instances to track.
   | notes: the bfd_instance must be defined earlier in the text
 `;
 
-/** authentication { } */
 const authenticationKeywords = keywords`
 auth_type PASS / AH | enum | <=1.2.1 | Kind of authentication.
   | default: none | range: upper case only | notes: AH: IPv4 only, forces initial BACKUP
@@ -173,7 +167,6 @@ auth_pass <STRING> | string | <=1.2.1 | Shared password.
   | default: none | range: 8 bytes, longer is truncated with error; empty disables auth
 `;
 
-/** auth_hmac { } */
 const authHmacKeywords = keywords`
 key <ID 1..255> <STRING / hex:HEX / file:PATH> | tokens | 2.4.0 | A key and its number.
   | range: 32..64 bytes | repeat: adds-up
@@ -289,7 +282,6 @@ notify_priority_changes | bool | 2.0.16 | Write priority changes to the FIFOs.
   | default: group, then global, else false
 `;
 
-/** vrrp_instance { } */
 export const vrrpInstanceKeywords = keywords`
 ${electionKeywords}
 ${transportKeywords}
