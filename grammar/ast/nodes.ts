@@ -128,6 +128,11 @@ function isUnclosed(statement: Statement): boolean {
   return statement.kind !== 'stray-close' && statement.block !== undefined && !statement.block.close;
 }
 
+/** All directives of a text, also those in blocks. */
+export function directivesOf(statements: readonly Statement[]): Directive[] {
+  return [...linesOf(statements)].filter((line) => typeof line !== 'string');
+}
+
 /** The lines and braces of a text, one after the other. */
 export function* linesOf(statements: readonly Statement[]): Generator<Directive | '{' | '}'> {
   for (const statement of statements) {

@@ -195,25 +195,21 @@ function surplusKeyword(
   if (spec.type === 'script') return undefined;
   const behind = directive.words.slice(1 + spec.minArgs);
   const found = behind.find(({ value, quoted }) => !quoted && lookUp(table, value, release) !== undefined);
-  return (
-    found &&
-    report(keepalivedFindings.surplusWords, {
-      summary: `'${found.value}' on the line of ${spec.keyword} is ignored`,
-      detail: 'Keepalived reads one keyword per line and ignores what follows its value, without logging it.',
-      at: found.span,
-      help: 'put each keyword on a line of its own',
-    })
-  );
+  if (!found) return undefined;
+  return report(keepalivedFindings.surplusWords, {
+    summary: `'${found.value}' on the line of ${spec.keyword} is ignored`,
+    detail: 'Keepalived reads one keyword per line and ignores what follows its value, without logging it.',
+    at: found.span,
+    help: 'put each keyword on a line of its own',
+  });
 }
 
 /** `track_script chk {` tracks nothing: a word between the keyword of such a block and its brace is not an entry. */
-function wordsBeforeBrace(spec: DirectiveSpec, words: readonly Word[]): Diagnostic | undefined {
-  const [first] = words;
-  if (spec.args !== undefined || !first) return undefined;
+function wordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
   return report(keepalivedFindings.surplusWords, {
-    summary: `'${first.value}' before the { of ${spec.keyword} is ignored`,
+    summary: `'${word.value}' before the { of ${spec.keyword} is ignored`,
     detail: `${spec.keyword} takes no name, and its content is between the braces.`,
-    at: first.span,
+    at: word.span,
     help: `write ${spec.keyword} {, and put the entry on the next line`,
   });
 }
@@ -236,7 +232,7 @@ function unknownKeyword(unknown: UnknownWord): Diagnostic {
   const [word] = directive.words;
   const ofOthers = lookUp(table, word.value);
   if (ofOthers) return ofOtherReleases(unknown, ofOthers);
-  const where = keywords.length === 0 ? 'at the top level' : `in ${keywords.join('/')}`;
+  const where = placeInWords(keywords.join('/'));
   const meant = suggests ? whatWasMeant(unknown) : {};
   const after = afterLoss(meant.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
@@ -246,6 +242,10 @@ function unknownKeyword(unknown: UnknownWord): Diagnostic {
     at: word.span,
     ...meant,
   });
+}
+
+function placeInWords(block: string): string {
+  return block === '' ? 'at the top level' : `in ${block}`;
 }
 
 /** Only the loss of a check is a fault of today's failover. */
@@ -267,7 +267,7 @@ function whatWasMeant({ directive, table, keywords, release }: UnknownWord): Par
   if (near !== undefined) return { help: `did you mean '${near}'?`, suggestion: { at: span, text: near } };
   const blocks = suggestElsewhere(value, release)
     .slice(0, 3)
-    .map(({ keyword, block: home }) => `'${keyword}' ${home === '' ? 'at the top level' : `in ${home}`}`);
+    .map(({ keyword, block }) => `'${keyword}' ${placeInWords(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }
 
@@ -279,13 +279,10 @@ export function nameOf({ words }: Directive, table: DirectiveTable, release: Rel
 /** `lb _kind NAT`, `vrrp instance VI_1`: two words that are a keyword together. */
 function splitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
   const [first, second] = words;
-  if (!second || second.quoted) return undefined;
+  if (!second || second.quoted || first.span.line !== second.span.line) return undefined;
   const texts = [first.value + second.value, `${first.value}_${second.value}`];
   const text = texts.find((joined) => lookUp(table, joined, release));
-  if (text === undefined) return undefined;
-  return first.span.line === second.span.line
-    ? { at: spanBetween(first.span, second.span), text }
-    : undefined;
+  return text === undefined ? undefined : { at: spanBetween(first.span, second.span), text };
 }
 
 /** Up to 1.2.19 Keepalived says nothing of a line that it does not know. */
@@ -410,13 +407,8 @@ class Binder {
     }
     const spec = lookUp(frame.table, keyword, this.release);
     if (!spec) {
-      const place = frame.path === '' ? 'at the top level' : `in ${frame.keywords.join('/')}`;
-      this.add(frame, directive, keyword, {
-        verdict: {
-          kind: 'unknown',
-          reason: `Keepalived knows no keyword of this name ${place} and ignores the line.`,
-        },
-      });
+      const reason = `Keepalived knows no keyword of this name ${placeInWords(frame.keywords.join('/'))} and ignores the line.`;
+      this.add(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
       if (this.insideUnknown === 0 && this.diagnostics.length < findingsPerStage) {
         const suggests = ++this.unknownKeywords <= worthSuggesting;
         this.diagnostics.push(unknownKeyword({ directive, ...frame, release: this.release, suggests }));
@@ -479,8 +471,8 @@ class Binder {
       if (surplus) this.diagnostics.push(surplus);
       return;
     }
-    const before = wordsBeforeBrace(spec, namesOf(directive));
-    if (before) this.diagnostics.push(before);
+    const [name] = namesOf(directive);
+    if (name && spec.args === undefined) this.diagnostics.push(wordBeforeBrace(spec, name));
     this.stack.push({
       table: spec.children ?? [],
       body: spec.body,
@@ -513,7 +505,7 @@ class Binder {
       frame.block = block;
     } else if (frame.skipped !== undefined) {
       // Inside a skipped block Keepalived only counts braces.
-      this.stack.push({ ...frame, block, children: frame.children, awaitsBrace: false, endsParent: false });
+      this.stack.push({ ...frame, block, endsParent: false });
     } else if (head) {
       frame.spilled ??= head;
       if (frame.spec?.keyword === 'track_interface')

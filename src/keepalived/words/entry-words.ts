@@ -89,7 +89,7 @@ export class EntryWords {
 
   take(): string {
     const word = this.words[this.index];
-    if (!word) this.fail({ lacksWordAfter: this.last });
+    if (!word) this.failure ??= { lacksWordAfter: this.last };
     this.index++;
     return word?.value ?? '';
   }
@@ -116,7 +116,7 @@ export class EntryWords {
   }
 
   drop(reason: string): undefined {
-    this.fail({ reason, at: this.last });
+    this.failure ??= { reason, at: this.last };
   }
 
   /** A decimal number of which nothing is left over. */
@@ -162,9 +162,5 @@ export class EntryWords {
       this.log.add(missingWord(this.entry.directive, this.failure.lacksWordAfter.value, this.log.release));
     } else dropEntry(this.log, this.entry, kind, this.failure.reason, this.failure.at.span);
     return false;
-  }
-
-  private fail(failure: Failure): void {
-    this.failure ??= failure;
   }
 }

@@ -179,12 +179,10 @@ export function readMark(text: string): number | undefined {
 export function serverHeadProblem({ words }: Directive): string | undefined {
   const [keyword, first, second] = words.map(({ value }) => value);
   if (first === undefined) return undefined;
-  if (keyword === 'virtual_server') {
-    if (first === 'group') return undefined;
-    if (first === 'fwmark') {
-      if (second === undefined || readMark(second) !== undefined) return undefined;
-      return `'${second}' is not a firewall mark: the whole block is skipped.`;
-    }
+  if (keyword === 'virtual_server' && first === 'group') return undefined;
+  if (keyword === 'virtual_server' && first === 'fwmark') {
+    if (second === undefined || readMark(second) !== undefined) return undefined;
+    return `'${second}' is not a firewall mark: the whole block is skipped.`;
   }
   if (readServerAddress(first, second)) return undefined;
   const given = second === undefined ? first : `${first} ${second}`;

@@ -2,21 +2,16 @@ import {
   type ConfigurationAst,
   closedTooEarly,
   type Directive,
-  linesOf,
+  directivesOf,
   missingCloses,
   type Statement,
 } from '../../../grammar/ast/nodes.ts';
 import { parserFindings, readerFindings } from '../../../grammar/reader/findings.ts';
 import type { ReaderLine } from '../../../grammar/reader/logical-text.ts';
-import {
-  codesOf,
-  type Diagnostic,
-  type Note,
-  report,
-  type Span,
-} from '../../../grammar/source/diagnostic.ts';
+import { codesOf, type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
+import { placeKey } from '../secrets.ts';
 
 /** A mistake after which Keepalived reads lines in another block than the one that they were written for. */
 interface Displacement {
@@ -39,12 +34,12 @@ export function withoutConsequences(
 ): readonly Diagnostic[] {
   const spilled = new Set(
     diagnostics.flatMap(({ code, at }) =>
-      code === keepalivedFindings.blockClosesParent.code && at ? [placeOf(at)] : [],
+      code === keepalivedFindings.blockClosesParent.code && at ? [placeKey(at)] : [],
     ),
   );
   const found = [...missing(statements), ...early(statements), ...afterUnknown(statements, spilled)].filter(
     // All lines of a definition have one place.
-    ({ at, owner }) => !owner || placeOf(owner.span) !== placeOf(at),
+    ({ at, owner }) => !owner || placeKey(owner.span) !== placeKey(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
@@ -55,7 +50,8 @@ export function withoutConsequences(
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isIn = ({ lines: [first, last], at: { file } }: Displacement) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
-    const isOwners = ({ owner }: Displacement) => owner !== undefined && placeOf(owner.span) === placeOf(at);
+    const isOwners = ({ owner }: Displacement) =>
+      owner !== undefined && placeKey(owner.span) === placeKey(at);
     const cause = found.find((displacement) => isIn(displacement) || isOwners(displacement));
     if (!cause) return diagnostic;
     if (severity !== 'error' || cause.isError) return [];
@@ -63,44 +59,35 @@ export function withoutConsequences(
   });
 }
 
-function placeOf({ file, line, column }: Span): string {
-  return `${file}:${line}:${column}`;
-}
-
-function endOf({ span, block }: Directive): number {
-  return block?.close?.line ?? span.endLine;
-}
-
 function missing(statements: readonly Statement[]): Displacement[] {
   const found = missingCloses(statements);
   if (found.length === 0) return [];
-  const blocks = [...linesOf(statements)].flatMap((line) =>
-    typeof line === 'string' ? [] : (line.block ?? []),
-  );
+  const blocks = directivesOf(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
     // The } of the block around it closes the one that it is in.
     const around = blocks.find((block) => block.statements.includes(before));
-    return { at: before.span, lines: [before.span.line, around?.close?.line ?? endOf(before)], owner };
+    const last = around?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
+    return { at: before.span, lines: [before.span.line, last], owner };
   });
 }
 
 function early(statements: readonly Statement[]): Displacement[] {
   return statements.flatMap((statement, place) => {
-    const owner = statement.kind === 'stray-close' ? closedTooEarly(statements, place) : undefined;
-    if (statement.kind !== 'stray-close' || !owner?.block?.close) return [];
-    const { close } = owner.block;
-    return { at: close, lines: [close.line, statement.span.line], owner, isError: true };
+    if (statement.kind !== 'stray-close') return [];
+    const owner = closedTooEarly(statements, place);
+    const close = owner?.block?.close;
+    return close ? { at: close, lines: [close.line, statement.span.line], owner, isError: true } : [];
   });
 }
 
 /** The lines after a block that Keepalived does not open, up to the end of the block around it. */
 function afterUnknown(statements: readonly Statement[], spilled: ReadonlySet<string>): Displacement[] {
   if (spilled.size === 0) return [];
-  return [...linesOf(statements)].flatMap((owner) => {
-    if (typeof owner === 'string' || !owner.block?.close) return [];
+  return directivesOf(statements).flatMap((owner) => {
+    if (!owner.block?.close) return [];
     const { close } = owner.block;
     return owner.block.statements.flatMap((statement) => {
-      if (statement.kind !== 'directive' || !statement.block || !spilled.has(placeOf(statement.span)))
+      if (statement.kind !== 'directive' || !statement.block || !spilled.has(placeKey(statement.span)))
         return [];
       return { at: statement.words[0].span, lines: [statement.span.line + 1, close.line], owner };
     });
@@ -165,13 +152,13 @@ const { code: overridden } = keepalivedFindings.overridden;
 export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
   const sharp = diagnostics.filter(
-    ({ code, suggestion }) =>
-      tellsMeaning.has(code) || fatal.has(code) || causes.has(code) || code === ofOtherRelease || suggestion,
+    ({ code, suggestion }) => tellsMeaning.has(code) || fatal.has(code) || causes.has(code) || suggestion,
   );
   for (const diagnostic of sharp) {
     for (const line of linesUnder(diagnostic.at)) lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
   }
   const [, ...templates] = diagnostics.filter(({ code }) => code === template);
+  const notes = templates.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));
   const dropped = new Set([...diagnostics.filter(({ code }) => code === onceForAll).slice(1), ...templates]);
   const gained = new Map<Diagnostic, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
@@ -183,9 +170,7 @@ export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnosti
   return diagnostics
     .filter((diagnostic) => !dropped.has(diagnostic))
     .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(withOther, diagnostic))
-    .map((diagnostic) =>
-      diagnostic.code === template ? { ...diagnostic, notes: placesOf(templates) } : diagnostic,
-    );
+    .map((diagnostic) => (diagnostic.code === template ? { ...diagnostic, notes } : diagnostic));
 }
 
 function linesUnder(at: Span | undefined): string[] {
@@ -238,10 +223,6 @@ function overlap(one: Span, other: Span): boolean {
   return one.column < other.endColumn && other.column < one.endColumn;
 }
 
-function placesOf(others: readonly Diagnostic[]): Note[] {
-  return others.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));
-}
-
 function withOther(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return withSuggestion(one, other);
   return fatal.has(one.code) ? withReason(one, other) : withConsequence(one, other);
@@ -260,25 +241,16 @@ function withConsequence(diagnostic: Diagnostic, { detail }: Diagnostic): Diagno
 }
 
 function withReason(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
-  const { summary, help, suggestion, code } = reason;
+  const { summary, help, code } = reason;
+  if (fatal.has(code) || isOfWord(diagnostic, reason)) return withSuggestion(diagnostic, reason);
   if (causes.has(code)) {
-    if (isOfWord(diagnostic, reason)) return withSuggestion(diagnostic, reason);
     const detail = [`${diagnostic.summary}.`, diagnostic.detail ?? ''].join(' ').trimEnd();
     return withSuggestion(
       { ...diagnostic, summary, detail, notes: reason.notes, ...(help && { help }) },
       reason,
     );
   }
-  const notes =
-    fatal.has(code) || isOfWord(diagnostic, reason)
-      ? diagnostic.notes
-      : [...diagnostic.notes, { text: summary }];
-  const isSharper = suggestion !== undefined && diagnostic.suggestion === undefined;
-  return {
-    ...diagnostic,
-    notes,
-    ...(isSharper && { suggestion, ...(help !== undefined && { help }) }),
-  };
+  return withSuggestion({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
 }
 
 /** One warning for all ids of which no node is, at their first lines: `@lb3 …` where only lb1 and lb2 are given. */
