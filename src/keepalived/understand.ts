@@ -78,7 +78,7 @@ export function understand(
   const fatal =
     parentProblem(shown, instances, release) ?? fatalProblems(instances, globals, release, !given);
   const said = [words.diagnostics, bound.diagnostics, withoutIdle(log.diagnostics, value)];
-  const mistakes = [copiedInterfaces(bound.value), mistakesIn(ast, value, release)];
+  const mistakes = [copiedInterfaces(bound.value), mistakesIn(ast, value)];
   const diagnostics = [...said, fatal, ...mistakes].flat();
   return { value, diagnostics: withoutConsequences(diagnostics, shown) };
 }

@@ -1,58 +1,48 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
 import type { NodeText } from '../../../grammar/reader/read-node.ts';
-import {
-  type Diagnostic,
-  type Note,
-  report,
-  type Span,
-  spanBetween,
-} from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, report, type Span, spanBetween } from '../../../grammar/source/diagnostic.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { type BoundDirective, indentOf, sourceText, stretch, walkBound } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
-/** What Git writes; the third one only with merge.conflictStyle diff3. */
-const marks = { '<<<<<<<': 'start', '|||||||': 'base', '=======': 'middle', '>>>>>>>': 'end' } as const;
-type Mark = (typeof marks)[keyof typeof marks];
+/** What Git writes, and what each mark means; the second one only with merge.conflictStyle diff3. */
+const marks = new Map([
+  ['<<<<<<<', 'it starts here'],
+  ['|||||||', 'from here on: the common original'],
+  ['=======', 'from here on: the other version'],
+  ['>>>>>>>', 'it ends here'],
+]);
+
+interface Mark {
+  readonly sign: string;
+  readonly text: string;
+  readonly at: Span;
+}
 
 function markOf({ directive }: BoundDirective): Mark | undefined {
   const [{ value, quoted }] = directive.words;
-  return !quoted && Object.hasOwn(marks, value) ? marks[value as keyof typeof marks] : undefined;
+  const text = quoted ? undefined : marks.get(value);
+  return text === undefined ? undefined : { sign: value, text, at: directive.span };
 }
 
 /** One message for each conflict, from its first mark to its last. A lone mark is one too, but for a line of =. */
 export function mergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
-  const found = [...walkBound(directives)].flatMap((bound) => {
-    const mark = markOf(bound);
-    return mark ? [{ mark, at: bound.directive.span }] : [];
-  });
-  const conflicts: { mark: Mark; at: Span }[][] = [];
-  for (const conflict of found) {
-    if (conflict.mark === 'start' || conflicts.length === 0) conflicts.push([]);
-    conflicts.at(-1)?.push(conflict);
+  const conflicts: [Mark, ...Mark[]][] = [];
+  for (const mark of [...walkBound(directives)].flatMap((bound) => markOf(bound) ?? [])) {
+    if (mark.sign === '<<<<<<<' || conflicts.length === 0) conflicts.push([mark]);
+    else conflicts.at(-1)?.push(mark);
   }
-  return conflicts.flatMap((conflict) =>
-    conflict.some(({ mark }) => mark === 'start' || mark === 'end') ? [conflictMessage(conflict)] : [],
-  );
+  return conflicts.filter((conflict) => conflict.some(({ sign }) => /[<>]/.test(sign))).map(conflictMessage);
 }
 
-function conflictMessage(conflict: readonly { mark: Mark; at: Span }[]): Diagnostic {
-  const [first, ...others] = conflict;
-  if (!first) throw new Error('a conflict without a mark');
+function conflictMessage([first, ...others]: readonly [Mark, ...Mark[]]): Diagnostic {
   const last = others.at(-1) ?? first;
-  const texts: Record<Mark, string> = {
-    start: 'it starts here',
-    base: 'from here on: the common original',
-    middle: 'from here on: the other version',
-    end: 'it ends here',
-  };
-  const notes: Note[] = others.map(({ mark, at }) => ({ text: texts[mark], at }));
   return report(mistakeFindings.mergeConflict, {
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
     detail:
       'Keepalived reports only the marks, as unknown words. If both versions have a keyword, it usually uses the last line; entries of lists add up.',
     at: first.at.file === last.at.file ? spanBetween(first.at, last.at) : first.at,
-    notes,
+    notes: others.map(({ text, at }) => ({ text, at })),
     help: 'keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>',
   });
 }
@@ -266,11 +256,8 @@ function hiddenCharacters(word: string): { name: string; meant: string } | undef
 }
 
 interface Found {
-  readonly file: string;
-  /** From 0. */
-  readonly line: number;
-  readonly column: number;
   readonly text: string;
+  readonly at: Span;
 }
 
 /** What makes a text something else than a keepalived.conf: then this is all there is to say of it. */
@@ -280,14 +267,17 @@ export function notAConfiguration(
   isWhole: boolean,
 ): Diagnostic | undefined {
   const lines = [...sources].flatMap(([file, text]) =>
-    mayBeOther.test(text) ? text.split('\n').map((line, index) => ({ file, index, line })) : [],
+    mayBeOther.test(text)
+      ? text.split('\n').map((content, index) => ({ file, line: index + 1, content }))
+      : [],
   );
   const find = (sign: RegExp): Found | undefined => {
-    for (const { file, index, line } of lines) {
+    for (const { file, line, content } of lines) {
       // Keepalived reads no more of a line at a time.
-      const [all, before = '', text] = sign.exec(line.slice(0, 1000)) ?? [];
-      if (all !== undefined && text !== undefined)
-        return { file, line: index, column: before.length + 1, text };
+      const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
+      if (text === undefined) continue;
+      const column = before.length + 1;
+      return { text, at: { file, line, column, endLine: line, endColumn: column + text.trimEnd().length } };
     }
     return undefined;
   };
@@ -298,7 +288,9 @@ export function notAConfiguration(
   const hasOwn = !isWhole || [...sources.values()].some((text) => ownDefinition.test(text));
   const ofEnvironment = hasOwn ? undefined : find(variable);
   if (ofEnvironment) return template(ofEnvironment, ofShell, node);
-  const copied = lines.some(({ line }) => /^\s*vrrp_instance\b/.test(line)) ? undefined : find(copiedSign);
+  const copied = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
+    ? undefined
+    : find(copiedSign);
   return copied && copy(copied, node);
 }
 
@@ -336,8 +328,8 @@ const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 /** What screens, mails and comparisons put before each line: numbers, +, >, | or the name of the file. */
 const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
 
-function template(found: Found, language: string, node: string): Diagnostic {
-  const { file } = found;
+function template({ at }: Found, language: string, node: string): Diagnostic {
+  const { file } = at;
   const rendered = `/tmp/${node}.conf`;
   const commands: Readonly<Record<string, string>> = {
     Jinja: `ansible ${quoteText(node)} -c local -m template -a ${quoteText(`src=${file} dest=${rendered}`)}`,
@@ -347,21 +339,17 @@ function template(found: Found, language: string, node: string): Diagnostic {
   return report(mistakeFindings.template, {
     summary: `${file} is a template that has not been rendered (${language})`,
     detail: 'Keepalived would read its signs as keywords and values.',
-    at: placeOf(found),
+    at,
     help: `give the rendered file, as it is in /etc/keepalived on ${node}${command ? `; to render it: ${command}` : ''}`,
   });
 }
 
-function copy(found: Found, node: string): Diagnostic {
-  const sign = found.text.trim();
+function copy({ text, at }: Found, node: string): Diagnostic {
+  const sign = text.trim();
   return report(mistakeFindings.copiedText, {
-    summary: `${found.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,
+    summary: `${at.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,
     detail: `Keepalived reads '${sign}' as the keyword, and knows no line of the file.`,
-    at: placeOf(found),
+    at,
     help: `copy the file itself: scp ${quoteText(`${node}:/etc/keepalived/keepalived.conf`)} ${quoteText(`${node}.conf`)}`,
   });
-}
-
-function placeOf({ file, line, column, text }: Found) {
-  return { file, line: line + 1, column, endLine: line + 1, endColumn: column + text.trimEnd().length };
 }

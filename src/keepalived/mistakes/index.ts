@@ -1,6 +1,5 @@
 import type { ConfigurationAst } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, findingsPerStage, report } from '../../../grammar/source/diagnostic.ts';
-import type { Release } from '../../../grammar/source/release.ts';
 import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
 import { mistakeFindings } from './findings.ts';
 import { foreignSigns, mergeConflicts } from './foreign-text.ts';
@@ -11,12 +10,8 @@ import { scriptAccount, scriptMistakes, trackingMistakes, untrackedScripts } fro
  * Typical mistakes, each reported with what Keepalived does and what was probably intended. `written` still has the
  * passwords, of which no message holds any.
  */
-export function mistakesIn(
-  written: ConfigurationAst,
-  configuration: NodeConfiguration,
-  release: Release,
-): Diagnostic[] {
-  const { directives, instances, syncGroups } = configuration;
+export function mistakesIn(written: ConfigurationAst, configuration: NodeConfiguration): Diagnostic[] {
+  const { directives, instances, syncGroups, release } = configuration;
   const idle = new Set(untrackedScripts(configuration).map(({ directive }) => directive));
   const inUse = directives.filter((block) => !idle.has(block));
   const names = new Set(instances.map(({ name }) => name));

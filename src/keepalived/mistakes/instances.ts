@@ -1,4 +1,4 @@
-import type { ConfigurationAst, Directive, Statement } from '../../../grammar/ast/nodes.ts';
+import { type ConfigurationAst, directivesOf } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { unicastKeywords } from '../instances/vrrp-instance.ts';
@@ -56,13 +56,12 @@ function preemptionWords({ directive }: VrrpInstance): Diagnostic[] {
     if (!word || !/^(?:off|no|false|0|on|yes|true|1)$/i.test(word.value)) return [];
     const isNo = /^(?:off|no|false|0)$/i.test(word.value);
     const meant = isNo ? (keyword.value === 'preempt' ? 'nopreempt' : 'preempt') : keyword.value;
-    const text = sourceText(word);
     return report(keepalivedFindings.surplusWords, {
       summary: `'${word.value}' after ${keyword.value} is ignored`,
       detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
       at: line.directive.span,
       help: isNo ? `if it was meant to be off, write ${meant}` : 'remove the word',
-      suggestion: text === undefined ? undefined : { at: line.directive.span, text: meant },
+      suggestion: { at: line.directive.span, text: sourceText(word) && meant },
     });
   });
 }
@@ -84,14 +83,14 @@ function roundedInterval({ advertIntervalMs, version }: VrrpInstance): Diagnosti
 function authentication(instance: VrrpInstance): Diagnostic[] {
   const { directive, version, strict, name } = instance;
   return childrenNamed(directive, 'authentication').flatMap((block) => {
-    const lines = (keyword: string) => childrenNamed(block, keyword);
-    const [type, password] = [lines('auth_type').at(-1), lines('auth_pass').at(-1)];
+    const type = childrenNamed(block, 'auth_type').at(-1);
+    const password = childrenNamed(block, 'auth_pass').at(-1);
     const isSpoilt = block.children.some(
       ({ directive: line, verdict }) => verdict && /pass|auth/.test(line.words[0].value),
     );
     if ((!type && !password) || isSpoilt) return [];
     const kind = type && argumentOf(type);
-    if (kind !== undefined && kind !== 'PASS' && kind !== 'AH') return authType(type, kind);
+    if (type && kind !== 'PASS' && kind !== 'AH') return authType(type);
     const reason = strict.value
       ? 'strict mode does not support it'
       : version.value === 3
@@ -113,15 +112,14 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
   });
 }
 
-function authType(line: BoundDirective | undefined, kind: string): Diagnostic {
-  const upper = kind.toUpperCase();
-  const isKnown = upper === 'PASS' || upper === 'AH';
+function authType(line: BoundDirective): Diagnostic {
+  const upper = argumentOf(line).toUpperCase();
   return report(keepalivedFindings.valueNotUsed, {
-    summary: `auth_type ${kind} is neither PASS nor AH`,
+    summary: `auth_type ${argumentOf(line)} is neither PASS nor AH`,
     detail: 'Keepalived reports it and sends its adverts without authentication.',
-    at: line && argumentSpan(line),
+    at: argumentSpan(line),
     help: 'write PASS, in capitals; Pacemaker does not need it',
-    suggestion: line && isKnown ? { at: argumentSpan(line), text: upper } : undefined,
+    suggestion: { at: argumentSpan(line), text: upper === 'PASS' || upper === 'AH' ? upper : undefined },
   });
 }
 
@@ -252,19 +250,11 @@ function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
 
 /** What Keepalived makes of a password. No message holds any of it. */
 export function passwordMistakes(ast: ConfigurationAst): Diagnostic[] {
-  return [...passwordLines(ast.statements)].flatMap((line) => {
-    const [, password, surplus] = line.words;
-    const problem = password && problemOf(password.value, password.quoted, surplus !== undefined);
+  return directivesOf(ast.statements).flatMap(({ words: [keyword, password, surplus] }) => {
+    if (keyword.value !== 'auth_pass' || !password) return [];
+    const problem = problemOf(password.value, password.quoted, surplus !== undefined);
     return problem ? report(mistakeFindings.passwordChanged, { ...problem, at: password.span }) : [];
   });
-}
-
-function* passwordLines(statements: readonly Statement[]): Generator<Directive> {
-  for (const statement of statements) {
-    if (statement.kind === 'stray-close') continue;
-    if (statement.kind === 'directive' && statement.words[0].value === 'auth_pass') yield statement;
-    if (statement.block) yield* passwordLines(statement.block.statements);
-  }
 }
 
 function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {

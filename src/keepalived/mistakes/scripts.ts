@@ -37,8 +37,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
   if ((part === undefined && !isDevice) || !word) return [];
   // What is behind the quotes is another mistake, with its own message. An escaped quote cuts the word, not the command.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
-  const text = sourceText(word);
-  const isPlain = word.quoted && text !== undefined && !/['\\]/.test(word.value);
+  const isPlain = word.quoted && sourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
   const suggestion = isPlain ? { at: word.span, text: `"${shell} -c '${line}'"` } : undefined;
@@ -64,14 +63,12 @@ function scriptSecurity(
   release: Release,
 ): Diagnostic | [] {
   // What it disables, or only has opened, Keepalived does not complain of.
-  const [first] = lines.filter(({ directive }) => {
+  const first = lines.find(({ directive }) => {
     const [command = ''] = readScriptCall(directive.text, release).argv;
     return command !== '' && openedPath(command) === undefined && !isNoProgram(command, release);
   });
-  const isSecure = directives.some(
-    ({ keywords, children }) =>
-      keywords[0] === 'global_defs' &&
-      children.some(({ directive }) => directive.words[0].value === 'enable_script_security'),
+  const isSecure = childrenNamed({ children: directives }, 'global_defs').some(({ children }) =>
+    children.some(({ directive }) => directive.words[0].value === 'enable_script_security'),
   );
   if (!first || isSecure) return [];
   return report(mistakeFindings.scriptSecurity, {
@@ -136,7 +133,7 @@ function checkerScripts({ virtualServers }: NodeConfiguration): Called[] {
 }
 
 /** Blocks that list names, and the root blocks that define them. */
-const definers: Readonly<Record<string, readonly string[]>> = {
+const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_script: ['vrrp_script'],
   track_file: ['vrrp_track_file', 'track_file'],
   track_process: ['vrrp_track_process'],
@@ -148,56 +145,50 @@ const worthSuggesting = 200;
 
 /** Entries of track blocks whose name is defined further down, or not at all while a similar one is. */
 export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
-  const known = new Map(
-    Object.values(definers).map((keywords) => [keywords, definedNames(blocks, keywords)]),
-  );
   const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
+  const known = new Map(
+    Object.entries(definers).map(([list, keywords]) => [list, definedBy(keywords, blocks)]),
+  );
+  const above = new Set<BoundDirective | undefined>();
   let undefinedNames = 0;
-  return blocks.flatMap((block, index) => {
+  return blocks.flatMap((block) => {
+    above.add(block);
     if (block.verdict || !/^vrrp_(?:instance|sync_group)$/.test(block.keywords[0] ?? '')) return [];
     return block.children.flatMap((list) => {
-      const keywords = definers[list.directive.words[0].value];
-      if (!keywords || list.verdict) return [];
-      const definitions = known.get(keywords) ?? new Map<string, Definition>();
-      const keyword = keywords[0] ?? '';
+      const defined = known.get(list.directive.words[0].value);
+      if (!defined || list.verdict) return [];
       return list.children.flatMap((entry) => {
         const name = entry.directive.words[0].value;
-        const definition = definitions.get(name);
+        const definition = defined.definitions.get(name);
         // Signs have a message of their own.
-        if (/[,;]/.test(name) || (definition && definition.index < index)) return [];
+        if (/[,;]/.test(name) || above.has(definition)) return [];
         const suggests = definition !== undefined || ++undefinedNames <= worthSuggesting;
-        return suggests ? entryMistake(entry, { keyword, definitions, spoilt }) : [];
+        return suggests ? entryMistake(entry, defined, spoilt) : [];
       });
     });
   });
 }
 
-interface Definition {
-  readonly block: BoundDirective;
-  /** Its place among the blocks. */
-  readonly index: number;
-}
-
-/** The first definition of each name. */
-function definedNames(blocks: readonly BoundDirective[], keywords: readonly string[]) {
-  const found = blocks.flatMap((block, index): [string, Definition][] => {
-    const defines = !block.verdict && keywords.includes(block.keywords[0] ?? '');
-    return defines ? [[argumentOf(block), { block, index }]] : [];
-  });
-  return new Map(found.reverse());
-}
-
-interface Known {
+interface Defined {
   readonly keyword: string;
-  readonly definitions: ReadonlyMap<string, Definition>;
-  /** Blocks whose keyword Keepalived does not know. */
-  readonly spoilt: readonly BoundDirective[];
+  /** The first one of each name. */
+  readonly definitions: ReadonlyMap<string, BoundDirective>;
 }
 
-function entryMistake(entry: BoundDirective, { keyword, definitions, spoilt }: Known): Diagnostic | [] {
+function definedBy(keywords: readonly [string, ...string[]], blocks: readonly BoundDirective[]): Defined {
+  const lastFirst = childrenNamed({ children: blocks }, ...keywords).reverse();
+  return { keyword: keywords[0], definitions: new Map(lastFirst.map((block) => [argumentOf(block), block])) };
+}
+
+/** @param spoilt - Blocks whose keyword Keepalived does not know. */
+function entryMistake(
+  entry: BoundDirective,
+  { keyword, definitions }: Defined,
+  spoilt: readonly BoundDirective[],
+): Diagnostic | [] {
   const [word] = entry.directive.words;
   const name = word.value;
-  const later = definitions.get(name)?.block;
+  const later = definitions.get(name);
   if (later) {
     const { value: definer } = later.directive.words[0];
     return report(mistakeFindings.trackedTooEarly, {
@@ -222,7 +213,7 @@ function entryMistake(entry: BoundDirective, { keyword, definitions, spoilt }: K
     });
   }
   const near = similarWord(name, [...definitions.keys()]);
-  const meant = near === undefined ? undefined : definitions.get(near)?.block;
+  const meant = near === undefined ? undefined : definitions.get(near);
   if (near === undefined || !meant) return [];
   const { value: definer } = meant.directive.words[0];
   return report(mistakeFindings.trackedNameMisspelt, {
@@ -235,15 +226,9 @@ function entryMistake(entry: BoundDirective, { keyword, definitions, spoilt }: K
   });
 }
 
-type Configuration = Pick<NodeConfiguration, 'directives' | 'scripts' | 'instances' | 'lacksFiles'>;
-
 /** The checks that no entry names, not even a misspelt one. None where a missing file may have the entry. */
-export function untrackedScripts({
-  directives,
-  scripts,
-  instances,
-  lacksFiles,
-}: Configuration): VrrpScript[] {
+export function untrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
+  const { directives, scripts, instances, lacksFiles } = configuration;
   if (instances.length === 0 || lacksFiles) return [];
   const lists = [...walkBound(directives)].filter(({ keywords }) => keywords.at(-1) === 'track_script');
   const entries = new Set(
@@ -257,7 +242,7 @@ export function untrackedScripts({
 }
 
 /** Checks that never run, except those that another node tracks: of these the comparison of the nodes tells. */
-export function neverTracked(configurations: readonly Configuration[]): Diagnostic[] {
+export function neverTracked(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const tracked = new Set(
     configurations.flatMap(({ instances }) =>
       instances.flatMap(({ trackScripts }) => trackScripts.map(({ name }) => name)),
@@ -270,7 +255,10 @@ export function neverTracked(configurations: readonly Configuration[]): Diagnost
   );
 }
 
-function untracked({ name, directive }: VrrpScript, { instances, directives }: Configuration): Diagnostic {
+function untracked(
+  { name, directive }: VrrpScript,
+  { instances, directives }: NodeConfiguration,
+): Diagnostic {
   const [instance, ...others] = instances;
   const owner = instance?.directive;
   const [close, child] = [owner?.directive.block?.close, owner?.children[0]?.directive.span];
