@@ -37,7 +37,6 @@ export function stateOf({ unusual, stopped }: Conditions, node: string, object: 
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
 
-/** The conditions after an event. */
 export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   const away = new Set(conditions.away);
   const unusual = new Map(conditions.unusual);
@@ -248,7 +247,7 @@ export function startsAsMaster(
   { state, priority }: Pick<VrrpInstance, 'state' | 'priority'>,
   release: Release,
 ): boolean {
-  return state.value === 'MASTER' && (priority.value === 255 || !isAtLeast(release, '2.0.0'));
+  return state.value === 'MASTER' && (priority.value === ownerPriority || !isAtLeast(release, '2.0.0'));
 }
 
 /**
@@ -433,10 +432,7 @@ function elect(
   for (let state = waiting.pop(); state; state = waiting.pop()) {
     const key = state.masters.join();
     const known = ends.get(key);
-    if (known) {
-      if (known.withinMs < state.withinMs) ends.set(key, state);
-      continue;
-    }
+    if (known && known.withinMs < state.withinMs) ends.set(key, state);
     if (seen.has(key)) continue;
     seen.add(key);
     const next = election.next(state);
@@ -494,7 +490,7 @@ class Round {
         : yielding.map((master) => without([master]));
     }
     const wanting = this.entries.flatMap((entry, index) =>
-      entry.able && !masters.includes(index) && this.wants(entry, masters) ? [index] : [],
+      entry.able && !masters.includes(index) && this.wants(index, masters) ? [index] : [],
     );
     if (wanting.length === 0) return [];
     const waits = wanting.map((index) => this.waitMs(index, masters));
@@ -510,7 +506,6 @@ class Round {
   /** A master gives way to a better advert, on any of its instances: the whole sync group goes back. */
   private yields(index: number, other: number): boolean {
     return this.pairs(index, other).some(([own, heard]) => {
-      if (!hears(own.member, heard.member)) return false;
       if (own.priority !== heard.priority) return own.priority < heard.priority;
       if (own.member.givesWayToOwner) return !this.hasStarted(index) || this.hasStarted(other);
       const [mine, theirs] = [own.member.sourceAddress, heard.member.sourceAddress];
@@ -524,20 +519,14 @@ class Round {
   }
 
   /** A backup takes over when all its instances want to: none of them receives adverts from a master that it accepts. */
-  private wants(entry: Entry, masters: Masters): boolean {
-    const index = this.entries.indexOf(entry);
+  private wants(index: number, masters: Masters): boolean {
     return masters.every((master) =>
-      this.pairs(index, master).every(([own, heard]) => {
-        if (!hears(own.member, heard.member)) return true;
-        return own.member.preempts && own.priority > heard.priority;
-      }),
+      this.pairs(index, master).every(([own, heard]) => own.member.preempts && own.priority > heard.priority),
     );
   }
 
   private waitMs(index: number, masters: Masters): number {
-    const preempts = masters.some((master) =>
-      this.pairs(index, master).some(([own, heard]) => hears(own.member, heard.member)),
-    );
+    const preempts = masters.some((master) => this.pairs(index, master).length > 0);
     const members = [...(this.entries[index]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
@@ -547,13 +536,13 @@ class Round {
     );
   }
 
-  /** The members of two contenders that meet: those of one instance, on different nodes. */
+  /** The members of two contenders that meet: those of one instance, on different nodes, of which the first hears the other. */
   private pairs(index: number, other: number) {
     const [own, heard] = [this.entries[index], this.entries[other]];
     if (!own || !heard || own.contender.node === heard.contender.node) return [];
     return [...own.members].flatMap(([instance, mine]) => {
       const theirs = heard.members.get(instance);
-      return theirs ? [[mine, theirs] as const] : [];
+      return theirs && hears(mine.member, theirs.member) ? [[mine, theirs] as const] : [];
     });
   }
 }

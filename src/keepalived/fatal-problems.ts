@@ -6,7 +6,7 @@ import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { keepalivedFindings } from './findings.ts';
 import type { GlobalDefinitions, VrrpInstance } from './node-configuration.ts';
 import { argumentOf, argumentSpan, type BoundDirective, childrenNamed } from './words/bound-directive.ts';
-import { addressKey } from './words/ip-address.ts';
+import { addressKey, isLinkLocal } from './words/ip-address.ts';
 import { canBeInterface } from './words/reading-log.ts';
 
 /** What makes Keepalived exit instead of running an instance. */
@@ -43,24 +43,23 @@ function lastLine({ directive }: VrrpInstance, keyword: string): BoundDirective 
   return directive.children.findLast((child) => child.directive.words[0].value === keyword);
 }
 
-/** The line that was probably meant to be one that is missing: its message is about the same mistake. */
-function misspelt({ directive }: VrrpInstance, keyword: string): Span | undefined {
-  const line = directive.children.find(
+/** Where a value is at fault: on its line, else on one that was probably meant to be it, whose message is about the same mistake. */
+function placeOfValue(instance: VrrpInstance, keyword: string): Span {
+  const given = lastLine(instance, keyword);
+  if (given) return argumentSpan(given);
+  const misspelt = instance.directive.children.find(
     ({ verdict, directive: { words } }) =>
       verdict?.kind === 'unknown' && similarWord(words[0].value, [keyword]) !== undefined,
   );
-  return line?.directive.words[0].span;
+  return misspelt?.directive.words[0].span ?? instance.directive.directive.span;
 }
 
 function routerIdProblem(instance: VrrpInstance): Diagnostic | [] {
   if (instance.virtualRouterId.value !== 0 || lacksValue(instance, 'virtual_router_id')) return [];
-  const given = lastLine(instance, 'virtual_router_id');
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no valid virtual_router_id`,
     detail: 'Keepalived exits: the nodes of an instance find each other by this identifier.',
-    at: given
-      ? argumentSpan(given)
-      : (misspelt(instance, 'virtual_router_id') ?? instance.directive.directive.span),
+    at: placeOfValue(instance, 'virtual_router_id'),
     help: 'give it a virtual_router_id from 1 to 255, the same on every node',
   });
 }
@@ -90,12 +89,12 @@ function alwaysNeedsInterface(release: Release): boolean {
 /** What is meant to run without an interface, and does in other releases. */
 function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
   const source = instance.sourceAddress.value;
-  const isLinkLocal = source?.family === 'ipv6' && source.value >> 118n === 0x3fan;
-  const isSure = alwaysNeedsInterface(release) || isLinkLocal;
+  const isLocal = source !== undefined && isLinkLocal(source);
+  const isSure = alwaysNeedsInterface(release) || isLocal;
   if (!isSure && !isAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
-    detail: `${isLinkLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast: this node holds no address today.`,
+    detail: `${isLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast: this node holds no address today.`,
     after: `After the migration Pacemaker holds those of ${instance.name}, and rollback.sh would go back to a Keepalived without them.`,
     at: instance.directive.directive.span,
     help: 'add: interface NAME; or give the release of the host with --keepalived',
@@ -115,7 +114,7 @@ function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: b
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no interface${given ? ' that it can run on' : ''}`,
     detail,
-    at: given ? argumentSpan(given) : (misspelt(instance, 'interface') ?? instance.directive.directive.span),
+    at: placeOfValue(instance, 'interface'),
     help: given ? 'name an interface of the network' : 'add: interface NAME',
     // As `ip` prints it.
     suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },

@@ -86,9 +86,7 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
 /** The first line with a value, which is used. */
 function firstLine(globals: BlockContent, keyword: string, log: ReadingLog): BoundDirective | undefined {
   const lines = childrenNamed(globals, keyword).filter(({ directive }) => directive.words.length > 1);
-  const [first, ...repeats] = lines;
-  for (const repeat of repeats) if (first) log.repeated(repeat, first, keyword);
-  return first;
+  return log.first({ children: lines }, keyword, (line) => ({ value: line }));
 }
 
 function readGroup(

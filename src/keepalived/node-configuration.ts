@@ -1,16 +1,13 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { GlobalDefinitions } from './global-settings.ts';
-import type { NotifyScript } from './instances/notify-scripts.ts';
 import type { SyncGroup } from './instances/sync-group.ts';
-import type { VirtualAddress } from './instances/virtual-address.ts';
 import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
-import type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';
-import type { ScriptUser, VrrpScript } from './tracking/vrrp-script.ts';
+import type { VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
 
 /** One node's configuration as Keepalived understands it. */
@@ -43,17 +40,11 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
 }
 
 // The types of the parts stand beside the readers from which they are inferred. Later stages find them here.
-export type {
-  GlobalDefinitions,
-  NotifyScript,
-  ScriptUser,
-  SyncGroup,
-  TrackEntry,
-  TrackLists,
-  VirtualAddress,
-  VrrpInstance,
-  VrrpScript,
-};
+export type { NotifyScript } from './instances/notify-scripts.ts';
+export type { VirtualAddress } from './instances/virtual-address.ts';
+export type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
+export type { ScriptUser } from './tracking/vrrp-script.ts';
+export type { GlobalDefinitions, SyncGroup, VrrpInstance, VrrpScript };
 
 /** What a script does to Keepalived itself. */
 export interface KeepalivedCall {
