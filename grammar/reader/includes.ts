@@ -398,7 +398,7 @@ const classes: Readonly<Record<string, string>> = {
 
 function characterSet(set: string): string {
   return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
-    if (name !== undefined) return classes[name] ?? '';
+    if (name !== undefined) return entryIn(classes, name) ?? '';
     if (single !== undefined) return literal(single);
     return from <= to ? `${literal(from)}-${literal(to)}` : '';
   });

@@ -9,6 +9,7 @@ test.each([
   ['{b,a}.conf', ['b.conf', 'a.conf']],
   ['{b,c}.conf', ['b.conf']],
   ['[[:alpha:]].???', ['c.txt']],
+  ['[[:constructor:]].conf', []],
   ['\\*.conf', []],
 ])('%s matches as glob(3) does', (pattern, expected) => {
   const names = ['b.conf', 'c.txt', '.hidden.conf', 'a.conf'];
