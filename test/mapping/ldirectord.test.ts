@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord.ts';
+import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';

@@ -1,0 +1,554 @@
+import { entryIn } from '../../../grammar/source/grouped.ts';
+import type { CheckedUrl, Checker, HttpCheck } from '../../keepalived/lvs/checker.ts';
+import type { RealServer, VirtualServer } from '../../keepalived/lvs/virtual-server.ts';
+import type { NotifyScript } from '../../keepalived/node-configuration.ts';
+import {
+  argumentOf,
+  argumentsOf,
+  type BoundDirective,
+  childrenNamed,
+} from '../../keepalived/words/bound-directive.ts';
+import { formatIpAddress, type IpAddress } from '../../keepalived/words/ip-address.ts';
+import { quoteText } from '../../shell/quote-text.ts';
+import { globalLines } from '../contribution.ts';
+
+/** Something that ldirectord cannot do, and the line that asked for it. */
+export interface Loss {
+  readonly directive: BoundDirective;
+  /** A sentence without its full stop: what ldirectord does instead. */
+  readonly what: string;
+  /** The whole block is lost. */
+  readonly whole?: true;
+}
+
+/** Gathers them, one for a line. */
+class Losses {
+  readonly found = new Map<BoundDirective, Loss>();
+
+  add(directive: BoundDirective, what: string): void {
+    if (!this.found.has(directive)) this.found.set(directive, { directive, what });
+  }
+
+  /** A block that is lost with all its lines. */
+  drop(directive: BoundDirective, what: string): void {
+    this.found.set(directive, { directive, what, whole: true });
+  }
+
+  /** At the lines with these keywords in a block, if there are any; nothing for one that has no text. */
+  lines(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
+    for (const [keyword, what] of Object.entries(lost))
+      if (what) for (const line of childrenNamed(block, keyword)) this.add(line, what);
+  }
+}
+
+/** More services than a file should list one by one. */
+const mostServices = 256;
+
+/** `ADDRESS:PORT` as ldirectord names a server in its file and to the commands that it runs. */
+function serverName({ family, value }: IpAddress, port: number): string {
+  const text = formatIpAddress(family, value);
+  return `${family === 'ipv6' ? `[${text}]` : text}:${port}`;
+}
+
+/** Of the services of a virtual server: a firewall mark. */
+function isMark(service: string): boolean {
+  return !service.includes(':');
+}
+
+/** The services that a virtual server is: several for a group. */
+function servicesOf({ service }: VirtualServer): string[] {
+  if (service.kind === 'fwmark') return [`${service.mark}`];
+  if (service.kind === 'address') return [serverName(service.address, service.port)];
+  const addresses = service.group.ranges.flatMap(({ first, last, port }) => {
+    const count = Math.min(Number(last.value - first.value) + 1, mostServices + 1);
+    return Array.from({ length: count }, (_, index) =>
+      serverName({ ...first, value: first.value + BigInt(index) }, port),
+    );
+  });
+  return [...addresses, ...service.group.marks.map(({ mark }) => `${mark}`)];
+}
+
+/** As ldirectord names it for a service. */
+function protocolOf({ protocol = 'TCP' }: VirtualServer, service: string): string {
+  return isMark(service) ? 'fwm' : protocol.toLowerCase();
+}
+
+type Served = ReturnType<typeof servicesOnce>[number];
+
+/** Each with those of its services that no other above has: ldirectord refuses a whole file that names a service twice. */
+function servicesOnce(servers: readonly VirtualServer[], losses: Losses) {
+  const taken = new Set<string>();
+  return servers.map((server) => {
+    const keyOf = (service: string) => `${protocolOf(server, service)} ${server.families[0]} ${service}`;
+    const all = servicesOf(server);
+    const services = [...new Set(all)].filter((service) => !taken.has(keyOf(service)));
+    for (const service of services) taken.add(keyOf(service));
+    const [twice, ...more] = all.filter((service) => !services.includes(service));
+    if (twice !== undefined) {
+      const which = more.length === 0 ? twice : `${twice} and ${more.length} more`;
+      const what = `ldirectord accepts a service only once, and uses an earlier virtual_server for ${which}`;
+      if (services.length === 0) losses.drop(server.directive, what);
+      else losses.add(server.directive, what);
+    }
+    return { server, services };
+  });
+}
+
+export const checkScriptPath = '/usr/local/lib/kp2pcm/ldirectord-check';
+export const quorumScriptPath = '/usr/local/lib/kp2pcm/ldirectord-quorum';
+
+/** A command, whom it is run as, and for which words of ldirectord. */
+type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
+
+/**
+ * The script that ldirectord calls for MISC_CHECK, with the service, its port, the server and its port: it has one
+ * command for all servers of a service, where Keepalived has one for each. Undefined without such a check.
+ */
+function checkScript(servers: readonly VirtualServer[]): string | undefined {
+  const cases = servers.flatMap((server) =>
+    server.realServers.flatMap(({ address, port, checkers }) => {
+      const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
+      return servicesOf(server).map((service): Case => {
+        // For a mark it passes the port 0.
+        const name = isMark(service) ? `${service}:0` : service;
+        return [`${name} ${serverName(address, port)}`, check];
+      });
+    }),
+  );
+  const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
+  return scriptOf(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+}
+
+/**
+ * The script that ldirectord calls as `start` when a service has lost its last server and as `stop` when it has one again:
+ * what quorum_down and quorum_up ran. It gives that an address and a port, and no mark. Undefined without these.
+ */
+function quorumScript(served: readonly Served[]): string | undefined {
+  const cases = served.flatMap(({ server, services }) =>
+    services
+      .filter((service) => !isMark(service))
+      .map((service) => `${service} ${protocolOf(server, service)}`)
+      .flatMap((words): Case[] => [
+        [`start ${words}`, server.quorumDown],
+        [`stop ${words}`, server.quorumUp],
+      ]),
+  );
+  const head =
+    '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
+  return scriptOf(head, '"$1 $2 $3"', cases, 'exit 0');
+}
+
+function scriptOf(
+  head: string,
+  subject: string,
+  cases: readonly Case[],
+  otherwise: string,
+): string | undefined {
+  const commands = new Map<string, string>();
+  for (const [words, command] of cases)
+    if (command && !commands.has(words)) commands.set(words, commandLine(command));
+  if (commands.size === 0) return undefined;
+  const lines = [...commands].flatMap(([words, command]) => [
+    `  ${quoteText(words)})`,
+    `    exec ${command}`,
+    '    ;;',
+  ]);
+  return ['#!/bin/bash', head, `case ${subject} in`, ...lines, 'esac', otherwise, ''].join('\n');
+}
+
+/** As the user of the check; without one ldirectord's, which is root. */
+function commandLine({ argv, user }: NonNullable<Case[1]>): string {
+  const words = argv.map(quoteText).join(' ');
+  if (!user || user.user === 'root') return words;
+  const group = user.group === undefined ? '' : ` -g ${quoteText(user.group)}`;
+  return `runuser -u ${quoteText(user.user)}${group} -- ${words}`;
+}
+
+/** From the most to the least specific check, with the settings for each. */
+const expressible = {
+  MISC_CHECK: { checktype: 'external', checkcommand: checkScriptPath },
+  HTTP_GET: { checktype: 'negotiate', service: 'http' },
+  SSL_GET: { checktype: 'negotiate', service: 'https' },
+  SMTP_CHECK: { checktype: 'negotiate', service: 'smtp' },
+  DNS_CHECK: { checktype: 'negotiate', service: 'dns' },
+  TCP_CHECK: { checktype: 'connect' },
+  PING_CHECK: { checktype: 'ping', checkcount: 1 },
+} satisfies Partial<Record<Checker['kind'], Settings>>;
+
+type Kind = keyof typeof expressible;
+
+/** A real server and its check that is kept. */
+interface Pair<Check = Checker> {
+  readonly real: RealServer;
+  readonly check: Check;
+}
+
+/**
+ * How ldirectord checks the servers of one virtual server: by the check that all of them share, since it has one kind for
+ * all. All other checks are lost; `kept` are the checks that are not. `requests` are what the lines of single real
+ * servers add, in their order: a request and what its answer must hold.
+ */
+function serverCheck(server: VirtualServer, losses: Losses) {
+  const { realServers, protocol } = server;
+  for (const kind of Object.keys(expressible) as Kind[]) {
+    const pairs = realServers.flatMap((real): Pair[] => {
+      const check = real.checkers.find((checker) => checker.kind === kind && isUsable(checker, protocol));
+      return check ? [{ real, check }] : [];
+    });
+    if (pairs.length < realServers.length) continue;
+    const kept = pairs.map(({ check }) => check);
+    dropOthers(server, kept, `it makes one check of each server, here ${kind}`, losses);
+    const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
+    const { requests, settings } = pageCheck(pages, server, losses);
+    const name = oneForAll(
+      kept.filter((check) => check.kind === 'DNS_CHECK'),
+      (check) => check.name,
+      ({ directive }) => losses.lines(directive, { name: 'ldirectord asks all servers for the first name' }),
+    );
+    return {
+      settings: {
+        ...expressible[kind],
+        // Any address will do, as in Keepalived.
+        ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
+        ...settings,
+        ...portSetting(pairs, losses),
+      },
+      requests,
+      kept,
+    };
+  }
+  return commonCheck(server, losses);
+}
+
+/** The value of the first, since ldirectord has one for all servers; `lose` is called for those that have another. */
+function oneForAll<Item, Value>(
+  items: readonly Item[],
+  read: (item: Item) => Value,
+  lose: (item: Item, value: Value) => void,
+): Value | undefined {
+  const [first] = items;
+  if (!first) return undefined;
+  const value = read(first);
+  for (const item of items) if (read(item) !== value) lose(item, value);
+  return value;
+}
+
+/** For UDP servers ldirectord replaces the connection by a ping; its DNS check requests addresses only. */
+function isUsable(checker: Checker, protocol: VirtualServer['protocol']): boolean {
+  if (checker.kind === 'TCP_CHECK') return protocol !== 'UDP';
+  return checker.kind !== 'DNS_CHECK' || checker.recordType === 'A';
+}
+
+function dropOthers(
+  { realServers }: VirtualServer,
+  kept: readonly Checker[],
+  why: string,
+  losses: Losses,
+): void {
+  for (const checker of realServers.flatMap(({ checkers }) => checkers))
+    if (!kept.includes(checker))
+      losses.drop(checker.directive, `ldirectord does not make this check: ${why}`);
+}
+
+/** Where the servers share no check that ldirectord knows. */
+function commonCheck(server: VirtualServer, losses: Losses) {
+  const { realServers, protocol } = server;
+  if (realServers.every(({ checkers }) => checkers.length === 0))
+    return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
+  const [checktype, instead] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
+  // What is tried at every server is what such a check asks for.
+  const kept = realServers.flatMap(({ checkers, port }) =>
+    checkers.filter((checker) =>
+      checktype === 'ping'
+        ? checker.kind === 'PING_CHECK'
+        : checker.kind === 'TCP_CHECK' && checker.connection.port === port,
+    ),
+  );
+  const why = `the servers share no check that it supports, so it tries ${instead} instead`;
+  dropOthers(server, kept, why, losses);
+  const without = `ldirectord tries ${instead}; in Keepalived this server had no check and was always up`;
+  for (const { checkers, directive } of realServers)
+    if (checkers.length === 0) losses.add(directive, without);
+  return { settings: { checktype }, requests: undefined, kept };
+}
+
+function portSetting(pairs: readonly Pair[], losses: Losses): Settings {
+  const portOf = ({ real, check }: Pair) => ('connection' in check ? check.connection.port : real.port);
+  if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};
+  const checkport = oneForAll(pairs, portOf, ({ check }, port) =>
+    losses.lines(check.directive, { connect_port: `ldirectord checks all servers on port ${port}` }),
+  );
+  return { checkport: checkport || undefined };
+}
+
+function pageCheck(
+  pairs: readonly Pair<HttpCheck>[],
+  { virtualHost: common }: VirtualServer,
+  losses: Losses,
+) {
+  const [first, ...others] = pairs.map(({ check }) => requestOf(check, losses));
+  if (!first) return { settings: {}, requests: undefined };
+  const isSame = others.every(
+    ({ request, receive }) => request === first.request && receive === first.receive,
+  );
+  // Keepalived uses the innermost line of url, check, real_server and virtual_server.
+  const host = oneForAll(
+    pairs,
+    ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? common,
+    ({ real, check }, value) => {
+      const what = `ldirectord sends the same Host header to all servers: ${value ?? 'none'}`;
+      losses.add(check.directive, what);
+      losses.lines(real.directive, { virtualhost: what });
+    },
+  );
+  const isPlain = /^[^"#\s]+$/.test(host ?? 'none');
+  for (const { check } of isPlain ? [] : pairs.slice(0, 1))
+    losses.add(check.directive, 'ldirectord.cf cannot contain this virtual host name');
+  return {
+    settings: {
+      request: isSame ? first.request : undefined,
+      receive: isSame && first.receive !== '""' ? first.receive : undefined,
+      virtualhost: host !== undefined && isPlain ? `"${host}"` : undefined,
+    },
+    requests: isSame ? undefined : [first, ...others].map(({ request, receive }) => `${request}, ${receive}`),
+  };
+}
+
+/** The path that is requested, and the expression that the answer must match, each in quotes; empty: any. */
+function requestOf({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
+  for (const { directive } of others)
+    losses.drop(directive, 'ldirectord requests only the first page from each server');
+  if (!url) return { request: '"/"', receive: '""' };
+  const { directive, digest, statusCodes, path } = url;
+  const isPlain = isQuotable(path);
+  const lost = {
+    digest: digest !== undefined && 'ldirectord does not compute the digest of a page',
+    status_code:
+      statusCodes.some(({ first, last }) => first !== 200 || last !== 299) &&
+      'ldirectord accepts the codes 200 to 299, and follows redirections',
+    path: !isPlain && 'ldirectord.cf cannot contain this path: ldirectord requests / instead',
+  };
+  losses.lines(directive, lost);
+  return { request: `"${isPlain ? path : '/'}"`, receive: `"${bodyExpression(url, losses)}"` };
+}
+
+const isQuotable = (text: string) => /^[^"#\t\r\n]*$/.test(text);
+
+/** Options of PCRE2 that Perl writes within an expression. */
+const letters: Readonly<Record<string, string>> = {
+  caseless: 'i',
+  multiline: 'm',
+  dotall: 's',
+  extended: 'x',
+};
+
+/** What the body must match, for Perl; empty: anything. */
+function bodyExpression({ regex, directive }: CheckedUrl, losses: Losses): string {
+  if (!regex) return '';
+  const { pattern, options, minOffset, maxOffset, noMatch } = regex;
+  if (!isQuotable(pattern)) {
+    losses.lines(directive, { regex: 'ldirectord.cf cannot contain this expression' });
+    return '';
+  }
+  const flags = options.flatMap((option) => entryIn(letters, option) ?? []).join('');
+  const wholePage = 'ldirectord searches the whole page';
+  losses.lines(directive, {
+    regex_options: flags.length < options.length && 'Perl, which ldirectord uses, has no such option',
+    regex_min_offset: minOffset > 0 && wholePage,
+    regex_max_offset: maxOffset !== undefined && wholePage,
+  });
+  const expression = flags === '' ? pattern : `(?${flags})${pattern}`;
+  return noMatch ? `\\A(?![\\s\\S]*(?:${expression}))` : expression;
+}
+
+/** Lines `NAME=VALUE` of a section: several for a list, and none without a value. */
+type Settings = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
+
+/** A virtual server as ldirectord serves it, with a section for each service. */
+function virtualSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
+  if (services.length === 0) return [];
+  const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
+  const persistent = server.persistenceTimeoutS || undefined;
+  const check = serverCheck(server, losses);
+  loseLines(server, check.kept, losses);
+  const six = server.families[0] === 'ipv6' ? '6' : '';
+  const settings: Settings = {
+    [`real${six}`]: realServers.map((real, index) => realLine(real, check.requests?.[index])),
+    [`fallback${six}`]:
+      sorryServer &&
+      `${serverName(sorryServer.address, sorryServer.port)} ${methods[sorryServer.forwarding.method]}`,
+    scheduler: server.scheduler,
+    schedflags: server.schedulerFlags.join(',') || undefined,
+    persistent,
+    netmask: persistent && server.persistenceGranularity,
+    ops: server.onePacket ? 'yes' : undefined,
+    quiescent: realServers.every((real) => real.inhibitOnFailure) ? 'yes' : 'no',
+    ...check.settings,
+    ...timers(server, check.kept),
+    ...([server, ...realServers].some(({ smtpAlert }) => smtpAlert) && mail),
+    servicename: /^[^#\t\r\n]+$/.test(snmpName) ? snmpName : undefined,
+  };
+  return services.map((service) => {
+    const isTold = (quorumUp || quorumDown) && !isMark(service);
+    const fallbackcommand = isTold ? `"${quorumScriptPath}"` : undefined;
+    const all = { ...settings, fallbackcommand, protocol: protocolOf(server, service) };
+    const lines = Object.entries(all).flatMap(([name, value = []]) =>
+      [value].flat().map((line) => `    ${name}=${line}`),
+    );
+    return [`virtual${six}=${service}`, ...lines].join('\n');
+  });
+}
+
+/** Why ldirectord cannot serve it. */
+function problemOf(server: VirtualServer): string | undefined {
+  const { protocol, families, realServers, sorryServer } = server;
+  const [family = 'ipv4', second] = families;
+  if (protocol === 'SCTP') return 'ldirectord balances TCP, UDP and firewall marks, not SCTP';
+  if (second) return 'ldirectord has one address family for all servers of a service';
+  if ([...realServers, sorryServer].some((real) => real && real.address.family !== family))
+    return 'ldirectord requires servers of the same address family as the service';
+  if (servicesOf(server).length > mostServices)
+    return `the group has more than ${mostServices} services, and ldirectord lists each with all its servers`;
+  return undefined;
+}
+
+function realLine(real: RealServer, request: string | undefined): string {
+  const { address, port, weight, forwarding, upperThreshold, lowerThreshold } = real;
+  return [
+    serverName(address, port),
+    methods[forwarding.method],
+    weight,
+    ...(request === undefined ? [] : [request]),
+    ...(lowerThreshold > 0 ? [`l:${lowerThreshold}`] : []),
+    ...(upperThreshold > 0 ? [`u:${upperThreshold}`] : []),
+  ].join(' ');
+}
+
+/** Whole seconds, and as many consecutive failures as Keepalived has tries. */
+function timers(server: VirtualServer, kept: readonly Checker[]): Settings {
+  const repeated = kept.filter((checker) => 'delayLoopMs' in checker);
+  const shortest = (values: readonly number[], otherwise: number) =>
+    Math.max(1, Math.ceil((values.length > 0 ? Math.min(...values) : otherwise) / 1000));
+  const timeouts = kept.flatMap((checker) => {
+    if ('connection' in checker) return checker.connection.connectTimeoutMs;
+    return checker.kind === 'MISC_CHECK' ? checker.timeoutMs || server.delayLoopMs : [];
+  });
+  const timeoutS = shortest(timeouts, server.connectTimeoutMs);
+  return {
+    checkinterval: shortest(
+      repeated.map(({ delayLoopMs }) => delayLoopMs),
+      server.delayLoopMs,
+    ),
+    checktimeout: timeoutS,
+    negotiatetimeout: timeoutS,
+    failurecount: Math.max(0, ...repeated.map(({ retry }) => retry)) + 1,
+  };
+}
+
+/** Keywords of a virtual server, its real servers and its checks that ldirectord does not support, and what it does instead. */
+const lostKeywords = {
+  alpha: 'in ldirectord a new server is always down until its first check succeeds',
+  omega: 'ldirectord runs no commands when it stops',
+  ha_suspend: 'ldirectord checks on every node all the time',
+  hysteresis: 'ldirectord has no quorum',
+  persistence_engine: 'ldirectord has no persistence engine',
+  warmup: 'ldirectord checks at once when it starts',
+  notify_up: 'ldirectord runs no command when a server comes back',
+  notify_down: 'ldirectord runs no command when a server fails',
+  delay_before_retry: 'ldirectord tries again after its interval between checks, as often as retry says',
+  connect_ip: 'ldirectord checks the address of the real server itself',
+  bindto: 'ldirectord checks from the address that the kernel chooses',
+  bind_port: 'ldirectord checks from the port that the kernel chooses',
+  bind_if: 'ldirectord checks through the interface that the kernel chooses',
+  fwmark: 'ldirectord does not mark its checks',
+  fast_recovery: 'in ldirectord a server is always up again after one successful check',
+  // Read in ldirectord of resource-agents 4.12: it requests a URL with the address of the server.
+  enable_sni: 'ldirectord sends no host name in the TLS handshake: it uses the address of the server',
+  misc_dynamic: 'ldirectord treats every exit code above 0 as a failure',
+  helo_name: 'ldirectord only waits for the greeting of the mail server',
+};
+
+function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Losses): void {
+  const { directive, realServers, quorum, sorryServer } = server;
+  const asksPages = (checker: Checker) => 'urls' in checker;
+  const hasPages = realServers.some(({ checkers }) => checkers.some(asksPages));
+  const ofMark =
+    servicesOf(server).some(isMark) &&
+    'ldirectord does not pass the firewall mark to a command, so that it runs for addresses only';
+  const lost = {
+    ...lostKeywords,
+    quorum: quorum > 1 && 'ldirectord uses the fallback server only when no server is left',
+    quorum_up: ofMark,
+    quorum_down: ofMark,
+    sorry_server_inhibit:
+      sorryServer?.inhibitOnFailure && 'ldirectord adds and removes the fallback server as needed',
+    inhibit_on_failure:
+      new Set(realServers.map((real) => real.inhibitOnFailure)).size > 1 &&
+      'ldirectord has one such setting for all servers of a service',
+    virtualhost: hasPages && !kept.some(asksPages) && 'ldirectord requests no page from these servers',
+  };
+  const servers = [directive, ...realServers.map((real) => real.directive)];
+  for (const block of [...servers, ...kept.map((checker) => checker.directive)]) losses.lines(block, lost);
+  for (const line of servers.flatMap(({ children }) => children)) {
+    const isMethod = /^(?:lb_kind|lvs_method|sorry_server_lvs_method)$/.test(line.directive.words[0].value);
+    const [method, ...tunnel] = argumentsOf(line);
+    if (isMethod && method === 'TUN' && tunnel.length > 0)
+      losses.add(line, 'ldirectord supports only ipip tunnels');
+  }
+}
+
+/**
+ * The files with which ldirectord serves what a configuration's checkers served; with `losses`, what it does differently, and
+ * `refused`, services that it cannot serve at all. `directives` are all of the node: its mail settings are among them.
+ */
+export function ldirectordFiles(servers: readonly VirtualServer[], directives: readonly BoundDirective[]) {
+  const losses = new Losses();
+  const refused = servers.flatMap((server) => {
+    const what = problemOf(server);
+    return what === undefined ? [] : [{ directive: server.directive, what }];
+  });
+  const mail = mailSettings(directives);
+  const served = refused.length > 0 ? [] : servicesOnce(servers, losses);
+  const sections = served.flatMap((virtual) => virtualSections(virtual, mail.section, losses));
+  const checked = servers.filter(({ realServers }) =>
+    realServers.every(({ checkers }) => checkers.some(({ kind }) => kind === 'MISC_CHECK')),
+  );
+  return {
+    text: `${[[head, ...mail.global].join('\n'), ...sections].join('\n\n')}\n`,
+    checkScript: checkScript(checked),
+    quorumScript: quorumScript(served),
+    losses: [...losses.found.values()],
+    refused,
+  };
+}
+
+/**
+ * A process for each service, so that each has its own interval, and none waits for the servers of another. A node on standby
+ * keeps its services, which the connections need when it returns; and a start does not add a failed server for a moment.
+ */
+const head = `# The services that Keepalived balanced, written by kp2pcm.
+fork=yes
+autoreload=no
+cleanstop=no
+readdquiescent=yes`;
+
+/** What a virtual section, and the file's head, need to send mail as Keepalived did; nothing where it sent none. */
+function mailSettings(directives: readonly BoundDirective[]) {
+  const recipients = globalLines({ directives }, 'notification_email')
+    .flatMap((list) => list.children)
+    .flatMap(({ directive }) => directive.words.map(({ value }) => value))
+    .filter((address) => /^[^\s"#,]+$/.test(address));
+  const last = (keyword: string) =>
+    globalLines({ directives }, keyword)
+      .map((line) => argumentOf(line))
+      .at(-1) ?? '';
+  const smtp = last('smtp_server');
+  if (recipients.length === 0 || !/^[0-9A-Za-z._+-]+$/.test(smtp)) return { global: [], section: {} };
+  const from = last('notification_email_from');
+  return {
+    global: /^[^\s"#]+$/.test(from) ? [`emailalertfrom=${from}`] : [],
+    section: { emailalert: `"${recipients.join(', ')}"`, smtp },
+  };
+}
