@@ -40,7 +40,7 @@ export async function compareCheckerFile(
 async function dumpsOf(file: string, configId: string, stage: Stage) {
   const { release } = stage.judge;
   const read = readFile(file, configId, release);
-  const reduced = checkerFile(read.configuration, release);
+  const reduced = checkerFile(read.configuration);
   if (!reduced || read.errors.length > 0) return undefined;
   const named = namedThings(read.text, read.configuration);
   stage.place(file, named, read.included);

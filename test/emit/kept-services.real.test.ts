@@ -63,7 +63,7 @@ describe.skipIf(!ownJudge())('the real keepalived, told to stop while it balance
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'functions'), functions.join('\n'));
   writeFileSync(join(folder, 'whole.conf'), whole);
-  writeFileSync(join(folder, 'checker.conf'), checkerFile(understandText(whole).value, '2.2.7')?.text ?? '');
+  writeFileSync(join(folder, 'checker.conf'), checkerFile(understandText(whole).value)?.text ?? '');
   writeFileSync(join(folder, 'bin/systemctl'), systemctl(folder));
   chmodSync(join(folder, 'bin/systemctl'), 0o755);
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { virtualServerOf } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord.ts';
+import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from './understand-text.ts';
 
@@ -60,7 +60,7 @@ it('the file for the checkers is read as what the whole configuration is, or nam
   fc.assert(
     fc.property(texts, (given) => {
       const whole = understandText(configuration(given)).value;
-      const file = checkerFile(whole, '2.2.7');
+      const file = checkerFile(whole);
       if (!file || file.unwritable.length > 0) return;
       compared += whole.virtualServers.length;
       const again = understandText(file.text).value;

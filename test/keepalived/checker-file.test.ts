@@ -12,14 +12,14 @@ const service = (lines: string) =>
 const server = 'real_server 198.51.100.2 80 {\n}';
 
 function left(text: string, release: Release = '2.2.7') {
-  const file = checkerFile(understandText(text).value, release);
+  const file = checkerFile(understandText(text, release).value);
   if (!file) throw new Error('nothing to balance');
   return file;
 }
 
 describe('the configuration for the checkers alone', () => {
   it('is none without a virtual server that counts', () => {
-    expect(checkerFile(understandText(service('')).value, '2.2.7')).toBeUndefined();
+    expect(checkerFile(understandText(service('')).value)).toBeUndefined();
   });
 
   it('has no VRRP, and of global_defs what checkers read', () => {
@@ -101,7 +101,7 @@ virtual_server 198.51.100.1 80 {
         const content = input.files.read(path);
         if (content.kind !== 'text') continue;
         const whole = understandText(content.text).value;
-        const file = checkerFile(whole, '2.2.7');
+        const file = checkerFile(whole);
         if (!file) continue;
         compared++;
         expect(served(understandText(file.text).value), `${name}: ${path}`).toEqual(served(whole));

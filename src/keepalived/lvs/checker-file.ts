@@ -1,7 +1,7 @@
 import type { Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
 import { lineOfWords, printConfiguration } from '../../../grammar/print.ts';
 import { readByParentOnly } from '../../../grammar/reader/read-node.ts';
-import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { isAtLeast } from '../../../grammar/source/release.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import { maskedSecret } from '../secrets.ts';
 import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
@@ -22,10 +22,7 @@ const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
  * The first line is used, and the global ones before those of instances, since global_defs are read first. An instance's
  * lvs_sync_daemon_interface means `lvs_sync_daemon IFNAME inst` with its name (read in the source of 2.2.7).
  */
-export function readSyncDaemon({
-  directives,
-  instances,
-}: Pick<NodeConfiguration, 'directives' | 'instances'>): SyncDaemon | undefined {
+export function readSyncDaemon({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
   const globals = childrenNamed({ children: directives }, 'global_defs').flatMap(({ children }) => children);
   const ofInstances = instances.flatMap(({ name, directive }) =>
     childrenNamed(directive, 'lvs_sync_daemon_interface').map((line) => ({ line, instance: name })),
@@ -55,17 +52,14 @@ export function readSyncDaemon({
 }
 
 /**
- * The words that make the checker run both threads, which need no instance: the kernel lets a node send and receive at a
- * time. Undefined where the release cannot.
+ * The line that makes the checker run both threads, which need no instance: the kernel lets a node send and receive at a
+ * time. None where the release cannot.
  */
-function syncWithoutInstance(
-  daemon: SyncDaemon,
-  { instances }: Pick<NodeConfiguration, 'instances'>,
-  release: Release,
-): readonly string[] | undefined {
+function syncWithoutInstance(daemon: SyncDaemon, { instances, release }: NodeConfiguration): Directive[] {
   // The oldest release whose manual page says that no instance is needed; what its VRRP process did the checker then does.
-  if (!isAtLeast(release, '2.1.5')) return undefined;
-  return ['lvs_sync_daemon', daemon.interface, ...syncOptions(daemon, instances).flat()];
+  if (!isAtLeast(release, '2.1.5')) return [];
+  const options = syncOptions(daemon, instances).flat();
+  return [lineOf(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
 }
 
 /** With the identifier in use: the instance's is the default, and 0 without an instance. */
@@ -84,106 +78,85 @@ export const checkerSecretFile = '/etc/keepalived/keepalived-checker.secret';
 /** A keepalived.conf for a Keepalived that only checks and balances. */
 export type CheckerFile = NonNullable<ReturnType<typeof checkerFile>>;
 
+/** What has become of the lines that belong in the file. */
+interface CopiedLines {
+  /** What is in it, as the author wrote it: every line of the blocks too. */
+  readonly kept: Set<BoundDirective>;
+  /** The line with the password of a client certificate, in whose place another file is included. */
+  password?: BoundDirective;
+  /** Lines that are not in it: another one with a password, or with what no line of a file can say. */
+  readonly unwritable: BoundDirective[];
+}
+
 /**
  * The lines of a configuration that its checkers read, in their order: definitions and conditions are resolved, what
  * Keepalived does not know is removed, and so is VRRP. Undefined where there is no virtual server.
  */
-export function checkerFile(configuration: NodeConfiguration, release: Release) {
+export function checkerFile(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
-  return new CheckerFileWriter(configuration, release).write();
-}
-
-class CheckerFileWriter {
-  private readonly configuration: NodeConfiguration;
-  private readonly release: Release;
-  private readonly roots: ReadonlySet<BoundDirective>;
-  private readonly syncDaemon: SyncDaemon | undefined;
-  private readonly kept = new Set<BoundDirective>();
-  private readonly unwritable: BoundDirective[] = [];
-  private rewritten: BoundDirective | undefined;
-  private password: BoundDirective | undefined;
-
-  constructor(configuration: NodeConfiguration, release: Release) {
-    this.configuration = configuration;
-    this.release = release;
-    this.roots = new Set(blocksOf(configuration));
-    this.syncDaemon = readSyncDaemon(configuration);
-  }
-
-  write() {
-    const lines = this.configuration.directives.flatMap((bound) => this.root(bound));
-    const isOfInstance = this.syncDaemon && this.syncDaemon.directive.keywords[0] !== 'global_defs';
-    // What an instance says of lvs_sync_daemon becomes a global line.
-    const sync = isOfInstance ? this.withoutInstance(this.syncDaemon) : [];
-    const statements = [...sync.map((line) => withBlock(lineOf(line, ['global_defs']), [line])), ...lines];
-    const text = printConfiguration(
-      { kind: 'configuration', statements },
-      // Keepalived cuts a line at 1023 bytes: one that just fits has no room for spaces.
-      { indent: statements.some(hasLongLine) ? '' : '    ' },
-    );
-    const { kept, rewritten, password, unwritable } = this;
-    return {
-      // The printer writes configurations after includes, and none themselves.
-      text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
-      /** What is in it, as the author wrote it: every line of the blocks too. */
-      kept,
-      /** lvs_sync_daemon, where its line is there without the instance. */
-      rewritten,
-      /** The line with the password of a client certificate, in whose place another file is included. */
-      password,
-      /** Lines that belong in it and are not: another one with a password, or with what no line of a file can say. */
-      unwritable,
-    };
-  }
-
-  private root(bound: BoundDirective): Directive[] {
-    const keyword = bound.directive.words[0].value;
-    if (bound.verdict) return [];
+  const copied: CopiedLines = { kept: new Set(), unwritable: [] };
+  const roots = new Set(blocksOf(configuration));
+  const daemon = readSyncDaemon(configuration);
+  const sync = daemon?.instance === undefined ? [] : syncWithoutInstance(daemon, configuration);
+  const lines = configuration.directives.flatMap((root) => {
+    if (root.verdict) return [];
+    const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
       // Where and how Keepalived runs.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
-      return this.roots.has(bound) || isOfParent ? this.whole(bound) : [];
+      return roots.has(root) || isOfParent ? copy(root, root, configuration, copied) : [];
     }
-    const inside = bound.children.flatMap((line) => {
-      const name = line.directive.words[0].value;
-      if (name !== 'lvs_sync_daemon') return checkerGlobals.has(name) ? this.whole(line, bound) : [];
-      if (this.syncDaemon?.directive !== line) return [];
-      return this.syncDaemon.instance === undefined
-        ? this.whole(line, bound)
-        : this.withoutInstance(this.syncDaemon);
+    const inside = root.children.flatMap((line) => {
+      const isDaemon = line === daemon?.directive;
+      if (isDaemon && daemon.instance !== undefined) return sync;
+      const isRead = isDaemon || checkerGlobals.has(line.directive.words[0].value);
+      return isRead ? copy(line, root, configuration, copied) : [];
     });
     if (inside.length === 0) return [];
-    this.kept.add(bound);
-    return [withBlock(bound.directive, inside)];
-  }
+    copied.kept.add(root);
+    return [withBlock(root.directive, inside)];
+  });
+  // What an instance says of lvs_sync_daemon becomes a global line.
+  const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
+  const statements = [...moved.map((line) => withBlock(lineOf(line, ['global_defs']), [line])), ...lines];
+  const text = printConfiguration(
+    { kind: 'configuration', statements },
+    // Keepalived cuts a line at 1023 bytes: one that just fits has no room for spaces.
+    { indent: statements.some(hasLongLine) ? '' : '    ' },
+  );
+  return {
+    // The printer writes configurations after includes, and none themselves.
+    text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
+    /** lvs_sync_daemon, where its line is there without the instance. */
+    rewritten: sync.length > 0 ? daemon?.directive : undefined,
+    ...copied,
+  };
+}
 
-  private withoutInstance(daemon: SyncDaemon): Directive[] {
-    const words = syncWithoutInstance(daemon, this.configuration, this.release);
-    if (!words) return [];
-    this.rewritten = daemon.directive;
-    return [lineOf(daemon.directive.directive, words)];
+/** A line with all that its block has for Keepalived. `root` is its block at the top level. */
+function copy(
+  bound: BoundDirective,
+  root: BoundDirective,
+  configuration: NodeConfiguration,
+  copied: CopiedLines,
+): Directive[] {
+  const { directive, kind, spec, children, verdict } = bound;
+  // An ignored line may have an effect anyway, on the lines before the one that is used, or as a limit of its value.
+  const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
+  if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
+  const { block: _, ...line } = directive;
+  const isSecret = line.words.some(({ value }) => value === maskedSecret);
+  if (isSecret && bound.keywords.join('/') === 'SSL/password') {
+    copied.password = bound;
+    return [lineOf(line, [secretPlace])];
   }
-
-  /** A line with all that its block has for Keepalived. `root` is its block at the top level. */
-  private whole(bound: BoundDirective, root = bound): Directive[] {
-    const { directive, kind, spec, children, verdict } = bound;
-    // An ignored line may have an effect anyway, on the lines before the one that is used, or as a limit of its value.
-    const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
-    if (verdict || (isBlock && this.configuration.ignored.has(bound))) return [];
-    const { block: _, ...line } = directive;
-    const isSecret = line.words.some(({ value }) => value === maskedSecret);
-    if (isSecret && bound.keywords.join('/') === 'SSL/password') {
-      this.password = bound;
-      return [lineOf(line, [secretPlace])];
-    }
-    if (isSecret || !isWritable(line, root.directive)) {
-      this.unwritable.push(bound);
-      return [];
-    }
-    this.kept.add(bound);
-    const inside = children.flatMap((child) => this.whole(child, root));
-    return [isBlock ? withBlock(line, inside) : line];
+  if (isSecret || !isWritable(line, root.directive)) {
+    copied.unwritable.push(bound);
+    return [];
   }
+  copied.kept.add(bound);
+  const inside = children.flatMap((child) => copy(child, root, configuration, copied));
+  return [isBlock ? withBlock(line, inside) : line];
 }
 
 /** A word that no release of Keepalived knows, so that no line of the author's has it here. */
@@ -210,9 +183,9 @@ function withBlock({ block: _, ...line }: Directive, statements: readonly Statem
   return { ...line, block: { open: line.span, close: line.span, statements } };
 }
 
-function lineOf({ span }: Directive, values: readonly string[]): Directive {
-  const [first, ...rest] = values.map((value): Word => ({ value, quoted: false, span }));
-  const words: [Word, ...Word[]] = [first ?? { value: '', quoted: true, span }, ...rest];
+function lineOf({ span }: Directive, [keyword, ...values]: readonly [string, ...string[]]): Directive {
+  const wordOf = (value: string): Word => ({ value, quoted: false, span });
+  const words: [Word, ...Word[]] = [wordOf(keyword), ...values.map(wordOf)];
   return { kind: 'directive', words, text: lineOfWords(words), span };
 }
 

@@ -47,10 +47,7 @@ export const virtualServer: Rule = {
     );
     if (options.lvs === 'ldirectord' || serving.length === 0) return { fates: ofIdle };
     return [
-      ...serving.flatMap((configuration) => {
-        const file = checkerFile(configuration, configuration.release);
-        return file ? onNode(configuration, file) : [];
-      }),
+      ...serving.map(onNode),
       {
         // Once if every node of the cluster has it.
         files:
@@ -65,7 +62,9 @@ export const virtualServer: Rule = {
 };
 
 /** What continues on a node. */
-function onNode(configuration: NodeConfiguration, file: CheckerFile): Contribution {
+function onNode(configuration: NodeConfiguration): Contribution {
+  const file = checkerFile(configuration);
+  if (!file) return {};
   const { node, virtualServers } = configuration;
   const count = virtualServers.length;
   const servers = virtualServers.map(({ directive }) => directive);
@@ -240,7 +239,7 @@ function daemonOf(configuration: NodeConfiguration) {
 
 function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
-  const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration, configuration.release);
+  const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
   // The rule for virtual servers handles a line that cannot be written.
   if (file?.unwritable.includes(directive)) return {};
   const fates = (fate: 'exact' | 'equivalent', how: string) => ({
