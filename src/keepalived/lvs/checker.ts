@@ -449,14 +449,12 @@ function readMiscCheck(block: BoundDirective, { defaults, scriptUser, log }: Che
 }
 
 function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
-  const file = log.last(block, 'track_file', undefined, (bound): Reading<FileWeight | undefined> => {
+  const file = log.last(block, 'track_file', undefined, (bound): Reading<TrackedFile | undefined> => {
     const found = files.get(argumentOf(bound));
     return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
   }).value;
   if (!file) return dropChecker(block, 'it has no track_file that is defined before', log);
-  const { weight, reverse } = log.last(block, 'weight', file, (bound) =>
-    readFileWeight(bound, file.name),
-  ).value;
+  const { weight, reverse } = log.last(block, 'weight', file, readFileWeight).value;
   return {
     kind: 'FILE_CHECK' as const,
     directive: block,
@@ -468,18 +466,18 @@ function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
 }
 
 /** What the file's number is multiplied by; 0: any other number than 0 is a failure. */
-type FileWeight = Pick<TrackedFile, 'name' | 'weight' | 'reverse'>;
+type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
 
-function readFileWeight(bound: BoundDirective, name: string): Reading<FileWeight> {
+function readFileWeight(bound: BoundDirective): Reading<FileWeight> {
   const [text, option] = argumentsOf(bound);
   if (text === undefined) return { problem: 'it has no value' };
   const weight = usedValue(readLeadingWhole(text, -largestWeight, largestWeight));
   if (weight === undefined) return { problem: `outside ${-largestWeight} to ${largestWeight}` };
   if (option !== undefined && option !== 'reverse' && option !== 'noreverse')
     return { problem: `'${option}' is neither reverse nor noreverse` };
-  return { value: { name, weight, reverse: option === 'reverse' } };
+  return { value: { weight, reverse: option === 'reverse' } };
 }
 
 function readBfdCheck(block: BoundDirective, followed: Set<string>, context: CheckerContext) {
@@ -529,22 +527,10 @@ function readDatagrams(block: BoundDirective, log: ReadingLog) {
  * means any digit.
  */
 function readBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
-  const digit = isPattern ? /^[0-9a-fx]$/i : /^[0-9a-f]$/i;
   const text = argumentsOf(bound).join(' ').toLowerCase();
-  let bytes = '';
-  for (let index = 0; index < text.length; ) {
-    const [first = '', second = ' '] = text.slice(index, index + 2);
-    if (first === ' ' || first === '\t') {
-      index++;
-      continue;
-    }
-    const isAlone = second === ' ';
-    if (!digit.test(first) || (!isAlone && !digit.test(second))) {
-      return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-    }
-    bytes += isAlone ? `0${first}` : `${first}${second}`;
-    index += isAlone ? 1 : 2;
-  }
+  const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
+  if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
+    return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
   // To Keepalived the value of a last byte ff is its own sign for a bad digit.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };

@@ -4,7 +4,7 @@ import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readVirtualServerGroup } from './lvs-configuration.ts';
-import { readVirtualServer, settleVirtualServer, type VirtualServer } from './virtual-server.ts';
+import { readVirtualServer, type VirtualServer } from './virtual-server.ts';
 
 /** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
 export type LvsConfiguration = ReturnType<typeof readLvs>;
@@ -32,8 +32,7 @@ export function readLvs(
     if (file) files.set(file.name, file);
     if (bfd?.informs.checker) bfdInstances.add(bfd.name);
     if (block.directive.words[0].value !== 'virtual_server') continue;
-    const given = readVirtualServer(block, context);
-    const server = given && settleVirtualServer(given, log);
+    const server = readVirtualServer(block, context);
     if (server) virtualServers.push(server);
   }
   return { virtualServers, virtualServerGroups, sslClient: readSslClient(blocks, log) };

@@ -11,7 +11,6 @@ import {
   addressKey,
   type Family,
   formatIpv4,
-  type IpAddress,
   readMark,
   readServerAddress,
   type ServerAddress,
@@ -138,9 +137,7 @@ function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefine
 }
 
 /** As its lines say it: without a method it has what the virtual server has in the end. */
-interface GivenSorryServer {
-  readonly address: IpAddress;
-  readonly port: number;
+interface GivenSorryServer extends ServerAddress {
   readonly forwarding: Forwarding | undefined;
   readonly inhibitOnFailure: boolean;
   readonly from: BoundDirective;
@@ -284,13 +281,13 @@ const persistenceDefaultS = 360;
 
 const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5000, alpha: false };
 
-type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
+type GivenVirtualServer = NonNullable<ReturnType<typeof readLines>>;
 
 /**
  * Reads a virtual_server block as far as its lines go; what its settings make of each other comes after that. Undefined
  * if there is no valid service.
  */
-export function readVirtualServer(block: BoundDirective, context: ServerContext) {
+function readLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
   const service = readService(block, context);
   if (!service) return undefined;
@@ -450,18 +447,19 @@ function readSchedulerName(bound: BoundDirective): Reading<string> {
   return schedulers.has(name) ? { value: name } : { problem: 'not a scheduler that Keepalived knows' };
 }
 
-export type VirtualServer = NonNullable<ReturnType<typeof settleVirtualServer>>;
+export type VirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
 
 /** What Keepalived makes of a virtual server's settings together; undefined where it drops it. */
-export function settleVirtualServer(given: GivenVirtualServer, log: ReadingLog) {
+export function readVirtualServer(block: BoundDirective, context: ServerContext) {
+  const { log } = context;
+  const given = readLines(block, context);
+  if (!given) return undefined;
   const { withoutMethod: _, family, ...same } = given;
-  const { directive, service } = given;
+  const { service } = given;
   const ofGroup = service.kind === 'group' ? service.group.families : [];
-  if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family)) {
-    const problem = `its group ${service.group.name} has addresses of another family`;
-    return dropVirtualServer(directive, problem, log);
-  }
-  if (given.realServers.length === 0) return dropVirtualServer(directive, 'it has no real server', log);
+  if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family))
+    return dropVirtualServer(block, `its group ${service.group.name} has addresses of another family`, log);
+  if (given.realServers.length === 0) return dropVirtualServer(block, 'it has no real server', log);
   /** Both for a group of both families; none where nothing tells. */
   const families: readonly Family[] = family ? [family] : ofGroup;
   const settling = new Settling(given, log);
@@ -487,23 +485,28 @@ export function settleVirtualServer(given: GivenVirtualServer, log: ReadingLog) 
   };
 }
 
+/** Of each address or range that a service has; a firewall mark has none. */
+function portsOf(service: Service): number[] {
+  if (service.kind === 'group') return service.group.ranges.map(({ port }) => port);
+  return service.kind === 'address' ? [service.port] : [];
+}
+
+const serverKey = ({ address, port }: ServerAddress) => `${addressKey(address)} ${port}`;
+
 /** Says of each change what it is and where. */
 class Settling {
   private readonly given: GivenVirtualServer;
   private readonly log: ReadingLog;
-  private readonly isAddressed: boolean;
 
   constructor(given: GivenVirtualServer, log: ReadingLog) {
-    const { service } = given;
     this.given = given;
     this.log = log;
-    this.isAddressed =
-      service.kind === 'group' ? service.group.ranges.length > 0 : service.kind === 'address';
   }
 
   protocol(): Protocol | undefined {
     const { value, from } = this.given.protocol;
-    if (this.isAddressed) return value ?? this.missing('protocol', 'UDP', 'add: protocol TCP', 'UDP');
+    if (portsOf(this.given.service).length > 0)
+      return value ?? this.missing('protocol', 'UDP', 'add: protocol TCP');
     const fate = 'A firewall mark matches every protocol.';
     if (from) this.changed(from, 'protocol has no effect with a firewall mark', 'delete the line', fate);
     return undefined;
@@ -511,14 +514,12 @@ class Settling {
 
   scheduler(): string {
     const { value, from } = this.given.scheduler;
-    return from
-      ? value
-      : this.missing('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant', value);
+    return from ? value : this.missing('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant');
   }
 
   onePacket(protocol: Protocol | undefined): boolean {
     const { onePacket } = this.given;
-    if (!onePacket || !this.isAddressed || protocol === 'UDP') return onePacket !== undefined;
+    if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
     const fate = 'One-packet scheduling is for UDP.';
     this.changed(onePacket, 'ops has no effect without UDP', 'delete the line', fate);
     return false;
@@ -526,11 +527,9 @@ class Settling {
 
   persistence(): number {
     const { service, persistenceTimeoutS } = this.given;
-    const ports =
-      service.kind === 'group' ? service.group.ranges : service.kind === 'address' ? [service] : [];
-    if (persistenceTimeoutS > 0 || ports.every(({ port }) => port > 0)) return persistenceTimeoutS;
-    const value = `${persistenceDefaultS}, since it has no port`;
-    return this.missing('persistence_timeout', value, 'give it a port', persistenceDefaultS);
+    if (persistenceTimeoutS > 0 || !portsOf(service).includes(0)) return persistenceTimeoutS;
+    const why = ', since it has no port';
+    return this.missing('persistence_timeout', persistenceDefaultS, 'give it a port', why);
   }
 
   haSuspend(): boolean {
@@ -548,7 +547,7 @@ class Settling {
   withoutTwins(): RealServer[] {
     const seen = new Map<string, RealServer>();
     for (const server of this.given.realServers) {
-      const key = `${addressKey(server.address)} ${server.port}`;
+      const key = serverKey(server);
       const twin = seen.get(key);
       if (!twin) seen.set(key, server);
       else
@@ -568,24 +567,17 @@ class Settling {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
-    return this.missing(
-      'lb_kind',
-      'NAT',
-      'add: lb_kind NAT, or the method that was meant',
-      forwardingDefault,
-    );
+    this.missing('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
+    return forwardingDefault;
   }
 
   /** One that is also a real server is inhibited as that one is. */
   sorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: given } = this.given;
     if (!given) return undefined;
-    const { port, from } = given;
+    const { from } = given;
     const sorry = { ...given, forwarding: given.forwarding ?? forwarding };
-    const { inhibitOnFailure = sorry.inhibitOnFailure } =
-      realServers.find(
-        (real) => port === real.port && addressKey(real.address) === addressKey(sorry.address),
-      ) ?? {};
+    const { inhibitOnFailure } = realServers.find((real) => serverKey(real) === serverKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
       this.changed(
         from,
@@ -643,7 +635,7 @@ class Settling {
   }
 
   /** Gives back the value that Keepalived takes. */
-  private missing<T>(keyword: string, shown: string, help: string, value: T): T {
+  private missing<const T>(keyword: string, value: T, help: string, why = ''): T {
     const { service, directive } = this.given;
     const name =
       service.kind === 'group'
@@ -652,7 +644,7 @@ class Settling {
           ? `fwmark ${service.mark}`
           : `${service.address.text} ${service.port}`;
     this.log.say(directive, keepalivedFindings.serverDefault, {
-      summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${shown}`,
+      summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${value}${why}`,
       detail: 'It logs this.',
       help,
     });
