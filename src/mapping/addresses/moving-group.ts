@@ -36,7 +36,7 @@ export interface MovingGroup {
   readonly following?: FollowingInstance;
 }
 
-export interface HeldElsewhere {
+interface HeldElsewhere {
   readonly address: FailoverAddress;
   /** The group that has it, and the instance from which it came. */
   readonly group: string;

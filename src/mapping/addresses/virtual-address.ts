@@ -5,7 +5,7 @@ import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
+import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.ts';
 import { type AddressForm, ableToMigrate, listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Order, Primitive, Resource } from '../../plan/plan.ts';
@@ -78,10 +78,8 @@ function whyOurs(kept: readonly string[], isIpv6: boolean): string {
  * address).
  */
 function refusedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
-  const isIpv6 = address.family === 'ipv6';
-  const isMulticast = isIpv6 ? address.value >> 120n === 0xffn : address.value >> 28n === 0xen;
-  if (unusual.includes('autojoin') && !isMulticast) return 'autojoin';
-  if (unusual.includes('mngtmpaddr') && isIpv6 && prefixLength !== 64) return 'mngtmpaddr';
+  if (unusual.includes('autojoin') && !isMulticast(address, 'any')) return 'autojoin';
+  if (unusual.includes('mngtmpaddr') && address.family === 'ipv6' && prefixLength !== 64) return 'mngtmpaddr';
   return undefined;
 }
 
@@ -244,11 +242,6 @@ function announcementAttributes(group: MovingGroup, moving: MovingAddress): Reco
   };
 }
 
-/** How often an address is monitored: a process hears of what happens to it, so that this only repeats its announcement. */
-function monitoredEvery({ form }: MovingGroup, attributes: Readonly<Record<string, string>>): string {
-  return form === 'migrating' && attributes['arp_count_refresh'] === undefined ? '30s' : '10s';
-}
-
 /** The line for a second announcement after a takeover, where all instances that use it repeat announcements anyway. */
 function secondBursts(
   { delaySeconds: { from } }: Announcement,
@@ -271,13 +264,12 @@ function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, w
   const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
   // vrrp_min_garp sets several numbers; it is handled separately.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  if (refreshSeconds.value === 0)
-    return [
-      ...fatesOf([repeat.from], 'equivalent', burst),
-      ...fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.'),
-    ];
   const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
-  return [...fatesOf([repeat.from], 'equivalent', burst), ...fatesOf(lines, 'approximate', again, wayOut)];
+  const refreshing =
+    refreshSeconds.value === 0
+      ? fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.')
+      : fatesOf(lines, 'approximate', again, wayOut);
+  return [...fatesOf([repeat.from], 'equivalent', burst), ...refreshing];
 }
 
 /** An agent gets them as one value, and Linux takes none of more than 128 kB. */
@@ -322,43 +314,51 @@ function sharedNic({ interfaces }: MovingAddress): string | undefined {
 
 /** Whether it only has a label that the shared agent can give it. */
 function isLabelled(moving: MovingAddress): boolean {
-  const { address } = moving;
-  const entries = address.entries.map((entry) => ({
-    ...entry,
-    configured: { ...entry.configured, label: undefined },
-  }));
-  const { suffix } = labelOf(moving);
-  return (
-    suffix !== undefined &&
-    sharedNic(moving) !== undefined &&
-    isPlain({ ...moving, address: { ...address, entries } })
-  );
+  return labelOf(moving).suffix !== undefined && sharedNic(moving) !== undefined && !hasOptions(moving);
 }
 
 /** Whether all nodes have it with its prefix length and nothing else. */
-export function isPlain({ address: { first, entries }, leaves, byInterface }: MovingAddress): boolean {
+export function isPlain(moving: MovingAddress): boolean {
   return (
-    !leaves &&
-    !byInterface &&
-    entries.every(
-      ({
-        configured: { label, peer, scope, broadcast, noPrefixRoute, unusual, preferredLft, prefixLength },
-      }) =>
-        (label ?? peer ?? scope ?? broadcast ?? preferredLft) === undefined &&
-        !noPrefixRoute &&
-        unusual.length === 0 &&
-        prefixLength === first.prefixLength,
-    )
+    !hasOptions(moving) && moving.address.entries.every(({ configured }) => configured.label === undefined)
   );
 }
 
-/** The resource of the plain addresses. */
-function buildList(
-  rule: string,
+/** Whether anything but a label keeps it out of a shared resource. */
+function hasOptions({ address: { first, entries }, leaves, byInterface }: MovingAddress): boolean {
+  if (leaves || byInterface) return true;
+  return entries.some(
+    ({ configured: { peer, scope, broadcast, noPrefixRoute, unusual, preferredLft, prefixLength } }) =>
+      (peer ?? scope ?? broadcast ?? preferredLft) !== undefined ||
+      noPrefixRoute ||
+      unusual.length > 0 ||
+      prefixLength !== first.prefixLength,
+  );
+}
+
+/** The resource of an address, or of a list that begins with it. */
+function resourceOf(
   group: MovingGroup,
-  list: readonly [MovingAddress, ...MovingAddress[]],
-): Contribution {
-  const [{ id, interfaces }] = list;
+  moving: MovingAddress,
+  { agent, attributes, origin }: Pick<Primitive, 'agent' | 'attributes' | 'origin'>,
+): Primitive {
+  const announced = announcementAttributes(group, moving);
+  const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
+  return primitive({
+    id: moving.id,
+    agent,
+    attributes: { ...attributes, ...announced },
+    // A process hears of what happens to a migrating address, so that its monitor only repeats its announcement.
+    operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
+    // Names that differ from node to node become parameters with a rule.
+    ...(sharedNic(moving) === undefined && { attributesOnNodes: nics }),
+    origin,
+  });
+}
+
+/** The resource of the plain addresses. */
+function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingAddress[]]): Contribution {
+  const [{ id }] = list;
   const nics = new Set(list.map(sharedNic));
   const [nic] = nics;
   const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
@@ -371,35 +371,21 @@ function buildList(
     return nics.size > 1 || label !== '' ? `${text}%${sharedNic(moving)}${label}` : text;
   });
   const isMigrating = group.form === 'migrating';
-  const announced = announcementAttributes(group, list[0]);
   const fidelity = isMigrating ? 'exact' : 'equivalent';
   const hasIpv6 = list.some(({ address }) => address.first.address.family === 'ipv6');
   const reason = isMigrating
     ? `The resource ${id} has it. When it moves, the new node has it before the old one gives it up.`
     : `The resource ${id} adds all its addresses at once. Separate resources would start one after the other.`;
-  return {
-    resources: [
-      primitive({
-        id,
-        agent: isMigrating ? migratingAgent : listAgent,
-        attributes: {
-          [isMigrating ? 'ip' : 'addresses']: addresses.join(' '),
-          ...(nics.size === 1 && nic !== undefined && { nic }),
-          ...(isMigrating && hasIpv6 && { nodad: 'true' }),
-          ...announced,
-        },
-        operations: monitoredEvery(group, announced),
-        ...(nic === undefined && {
-          attributesOnNodes: Object.entries(interfaces).map(([node, own]) => ({
-            node,
-            attributes: { nic: own },
-          })),
-        }),
-        origin: originOf(rule, fidelity, `addresses of ${group.source.name}`, from),
-      }),
-    ],
-    fates: fatesOf(from, fidelity, reason),
-  };
+  const resource = resourceOf(group, list[0], {
+    agent: isMigrating ? migratingAgent : listAgent,
+    attributes: {
+      [isMigrating ? 'ip' : 'addresses']: addresses.join(' '),
+      ...(nics.size === 1 && nic !== undefined && { nic }),
+      ...(isMigrating && hasIpv6 && { nodad: 'true' }),
+    },
+    origin: originOf(name, fidelity, `addresses of ${group.source.name}`, from),
+  });
+  return { resources: [resource], fates: fatesOf(from, fidelity, reason) };
 }
 
 const name = 'virtual-address';
@@ -411,7 +397,7 @@ export const virtualAddress: Rule = {
   apply: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
       [...groupedBy(group.addresses, ({ id }) => id).values()].map((own) =>
-        own[0].isListed ? buildList(name, group, own) : buildAddress(group, own[0]),
+        own[0].isListed ? buildList(group, own) : buildAddress(group, own[0]),
       ),
     ),
     ...[...groups, ...emptied].flatMap(addressesHeldTwice),
@@ -421,11 +407,9 @@ export const virtualAddress: Rule = {
 
 function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const { first, entries } = moving.address;
-  const [shared, ...others] = new Set(Object.values(moving.interfaces));
-  const nic = others.length === 0 ? shared : undefined;
+  const nic = sharedNic(moving);
   const label = labelOf(moving);
   const { agent, attributes, reason: whyAgent } = agentOfAddress(first, moving.byInterface, group.form);
-  const announced = announcementAttributes(group, moving);
   const losses = lossesOf(moving);
   const from = entries.map(({ configured }) => configured.from);
   const fidelityWith = (all: readonly AddressLoss[]) =>
@@ -438,27 +422,13 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
     ...(whyAgent === undefined ? [] : [whyAgent]),
     ...needlessOptions(first),
   ];
+  const resource = resourceOf(group, moving, {
+    agent,
+    attributes: { ...attributesOf(first, nic, label.suffix), ...attributes },
+    origin: originOf(name, fidelityWith([...losses, ...labelsLost]), `address ${what}`, from),
+  });
   return {
-    resources: [
-      primitive({
-        id: moving.id,
-        agent,
-        attributes: {
-          ...attributesOf(first, nic, label.suffix),
-          ...attributes,
-          ...announced,
-        },
-        operations: monitoredEvery(group, announced),
-        // Names that differ from node to node become parameters with a rule.
-        ...(nic === undefined && {
-          attributesOnNodes: Object.entries(moving.interfaces).map(([node, own]) => ({
-            node,
-            attributes: { nic: own },
-          })),
-        }),
-        origin: originOf(name, fidelityWith([...losses, ...labelsLost]), `address ${what}`, from),
-      }),
-    ],
+    resources: [resource],
     fates: entries.flatMap(({ node, configured }, place) => {
       const isAgain = entries.slice(0, place).some((entry) => entry.node === node);
       const differs = differencesFrom(first, configured, isAgain ? 'An earlier line' : 'The first node');

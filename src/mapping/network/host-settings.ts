@@ -2,6 +2,7 @@ import { entryIn } from '../../../grammar/source/grouped.ts';
 import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
 import { clonedOn, fatesOf, globalLines, originOf, primitive, type RuleFate } from '../contribution.ts';
 import type { Rule, RuleContext } from '../rule.ts';
@@ -64,9 +65,9 @@ const acceptance: HostSetting = {
     isOwner(instance) || instance.accepts.value ? undefined : (instance.accepts.from ?? instance.strict.from),
   wordsOf: ({ addresses, interface: own }, group, node) =>
     addresses.map((entry) => {
-      const { family, value, text } = entry.address;
+      const { text } = entry.address;
       // A link-local address is one of its interface.
-      if (family === 'ipv4' || value >> 118n !== 0x3fan) return text;
+      if (!isLinkLocal(entry.address)) return text;
       const moving = group.addresses.find(({ address: { entries } }) =>
         entries.some(({ configured }) => configured === entry),
       );

@@ -5,6 +5,7 @@ import { ownProtocol } from '../../keepalived/routing/route.ts';
 import type {
   Encapsulation,
   NamedNumber,
+  Nexthop,
   NumberRange,
   Route,
   RouteMetric,
@@ -44,7 +45,6 @@ function routeOptions(route: Route): IpOptions {
   return {
     from: sourceSelector && networkWord(sourceSelector),
     tos: hexadecimal(route.tos),
-    encap: encapsulationWords(route.encapsulation),
     ...hopOptions(route),
     proto: route.protocol ?? ownProtocol,
     scope: route.scope ?? 0,
@@ -77,15 +77,9 @@ function routeOptions(route: Route): IpOptions {
 export const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: 'high', 3: 'low' };
 
 function routeWords(route: Route): string[] {
-  const hops = route.nexthops.flatMap((hop) => [
-    'nexthop',
-    ...ipWords({
-      encap: encapsulationWords(hop.encapsulation),
-      ...hopOptions(hop),
-      weight: hop.weight ?? 1,
-      realms: hop.realms?.join('/'),
-    }),
-  ]);
+  const hops = route.nexthops.flatMap((hop) =>
+    ipWords({ nexthop: true, ...hopOptions(hop), weight: hop.weight ?? 1, realms: hop.realms?.join('/') }),
+  );
   return [...ipWords(routeOptions(route)), ...hops];
 }
 
@@ -212,8 +206,9 @@ export function markWord(
 
 const rangeWord = (range: NumberRange | undefined) => range && `${range.low}-${range.high}`;
 
-function hopOptions({ gateway, device, onLink }: Pick<Route, 'gateway' | 'device' | 'onLink'>) {
-  return { via: gateway && addressWord(gateway), dev: device, onlink: onLink } satisfies IpOptions;
+function hopOptions({ encapsulation, gateway, device, onLink }: Nexthop): IpOptions {
+  const encap = encapsulationWords(encapsulation);
+  return { encap, via: gateway && addressWord(gateway), dev: device, onlink: onLink };
 }
 
 /** Its value, after `lock` if the kernel may not adjust it. */
