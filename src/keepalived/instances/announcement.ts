@@ -105,21 +105,19 @@ function readExtraInterfaces(
   let setting: Setting<number> | undefined;
   let all = false;
   for (const line of childrenNamed(block, ...keywords)) {
-    let seconds: number | undefined;
-    let problem: string | undefined;
+    let reading: Reading<number> = { problem: 'no time is given' };
     for (const word of argumentsOf(line)) {
       if (word === 'all') all = true;
       else {
-        const reading = readLeadingWhole(word, inherited ? 0 : 1, 86_400);
-        seconds = usedValue(reading);
-        if (seconds === undefined && 'problem' in reading) problem = reading.problem;
+        reading = readLeadingWhole(word, inherited ? 0 : 1, 86_400);
+        if (usedValue(reading) === undefined) break;
       }
-      if (problem !== undefined) break;
     }
-    if (problem === undefined && seconds !== undefined) setting = { value: seconds, from: line };
-    else
-      log.refuse(line, problem ?? 'no time is given', undefined, {
-        summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${problem ?? 'no time is given'}`,
+    const seconds = usedValue(reading);
+    if (seconds !== undefined) setting = { value: seconds, from: line };
+    else if ('problem' in reading)
+      log.refuse(line, reading.problem, undefined, {
+        summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${reading.problem}`,
         at: line.directive.span,
         help: 'give a number of seconds up to 86400',
       });

@@ -5,6 +5,7 @@ import { mistakeFindings } from '../mistakes/findings.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import {
   argumentOf,
+  type BlockContent,
   type BoundDirective,
   childrenNamed,
   entriesOf,
@@ -16,14 +17,6 @@ import { type ReadingLog, readSecondsMs, readSecondsWordMs, usedValue } from '..
 import type { VirtualAddress } from './virtual-address.ts';
 import type { VrrpInstance } from './vrrp-instance.ts';
 
-/** How long a link must be down or up before Keepalived reacts. */
-interface LinkDelay {
-  readonly interface: string;
-  readonly downMs: number;
-  readonly upMs: number;
-  readonly from: BoundDirective;
-}
-
 /** Says what Keepalived does not use of the settings of interfaces at the top level, which the cluster has no use for. */
 export function checkInterfaceSettings(
   blocks: readonly BoundDirective[],
@@ -31,8 +24,10 @@ export function checkInterfaceSettings(
   log: ReadingLog,
 ): void {
   const root = { children: blocks };
-  for (const delay of readLinkDelays(entriesOf(root, 'interface_up_down_delays'), log))
-    checkDelay(delay, instances, log);
+  const reason = 'an instance there would take over earlier, so Keepalived shortens it';
+  for (const [name, { longestMs, from }] of readLinkDelays(root, log))
+    if (instances.some((instance) => instance.interface.value === name && isTooLong(longestMs, instance)))
+      dropOption(log, from, 'a delay', reason);
   checkGarpGroups(childrenNamed(root, 'garp_group'), log);
   for (const entry of entriesOf(root, 'linkbeat_interfaces')) checkLinkbeat(entry, log);
   log.flag(root, 'linkbeat_use_polling');
@@ -42,20 +37,14 @@ export function checkInterfaceSettings(
  * A delay must be shorter than the time in which an instance on the interface misses its adverts: Keepalived shortens one that
  * is not, and has none if a single missed advert is enough.
  */
-function checkDelay(delay: LinkDelay, instances: readonly VrrpInstance[], log: ReadingLog): void {
-  const longest = Math.max(delay.downMs, delay.upMs);
-  const isTooLong = instances.some(({ interface: own, downTimerAdverts, advertIntervalMs }) => {
-    const missed = (downTimerAdverts.value - 1) * advertIntervalMs.value;
-    return own.value === delay.interface && longest > 0 && longest >= missed;
-  });
-  const reason = 'an instance there would take over earlier, so Keepalived shortens it';
-  if (isTooLong) dropOption(log, delay.from, 'a delay', reason);
+function isTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
+  return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
 }
 
-/** Of several entries for one interface the last is used. */
-function readLinkDelays(entries: readonly BoundDirective[], log: ReadingLog): LinkDelay[] {
-  const delays = new Map<string, LinkDelay>();
-  for (const from of entries) {
+/** How long a link must be down or up before Keepalived reacts, by interface: of several entries the last is used. */
+function readLinkDelays(root: BlockContent, log: ReadingLog) {
+  const delays = new Map<string, { readonly longestMs: number; readonly from: BoundDirective }>();
+  for (const from of entriesOf(root, 'interface_up_down_delays')) {
     const [name, down, up, surplus] = from.directive.words;
     const time = (text = '0') => usedValue(readSecondsWordMs(text, 0, 255_000));
     const [downMs, upMs] = [time(down?.value), time(up?.value)];
@@ -64,10 +53,10 @@ function readLinkDelays(entries: readonly BoundDirective[], log: ReadingLog): Li
       dropEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
     else {
       if (surplus) dropOption(log, from, surplus.value, 'a third time');
-      delays.set(name.value, { interface: name.value, downMs, upMs, from });
+      delays.set(name.value, { longestMs: Math.max(downMs, upMs), from });
     }
   }
-  return [...delays.values()];
+  return delays;
 }
 
 /** One limit for the messages of several interfaces. An interface belongs to the first group that names it. */

@@ -2,35 +2,23 @@ import { similarWord } from '../../../grammar/directives/index.ts';
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
-import { readTrackLists, type TrackEntry } from '../tracking/track-entries.ts';
+import { readTrackLists, type TrackEntry, type TrackLists } from '../tracking/track-entries.ts';
 import type { Definitions } from '../tracking/tracked-objects.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
 import { readPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
-type Tracking = Pick<VrrpInstance, 'trackScripts' | 'trackFiles' | 'trackBfds'>;
-
 /**
  * Whether a release empties a whole list of an instance without weights, where it means to drop the weighted entries (source:
  * vrrp_complete_instance). Interfaces are noted before, processes are left alone.
  */
-function loses(list: keyof Tracking, release: Release): boolean {
+function loses(list: keyof TrackLists, release: Release): boolean {
   return isAtLeast(release, '2.1.0') && !isAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2');
 }
 
-/** A file that has the default weight in such a release: no message need say that Keepalived makes it a hard condition. */
-function lostFiles(entries: readonly TrackEntry[], release: Release): readonly TrackEntry[] {
-  if (!loses('trackFiles', release)) return entries;
-  return entries.map((entry) => (entry.weight === 1 ? { ...entry, weight: 0 } : entry));
-}
-
 /** Says which checks of an instance that has no weights do not count today. Those that its group tracks too do. */
-function reportLostChecks(
-  instance: Tracking & Pick<VrrpInstance, 'name'>,
-  group: SyncGroup | undefined,
-  log: ReadingLog,
-): void {
+function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, log: ReadingLog): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
     if (!loses(list, log.release)) continue;
     const counted = new Set(group?.[list].map(({ name }) => name));
@@ -170,10 +158,14 @@ export function settleMembers(
     if (reason === undefined) return settled;
     const without = (entries: readonly TrackEntry[], hard?: typeof hardLink) =>
       entries.flatMap((entry) => withoutWeight(entry, hard, { reason, group, log }));
-    const files = lostFiles(trackFiles, log.release);
+    const withoutFileWeight = (entry: TrackEntry) => {
+      if (entry.weight !== 1) return without([entry]);
+      // Where the release loses the file, no message need say that Keepalived makes it a hard condition.
+      return loses('trackFiles', log.release) ? [{ ...entry, weight: 0 }] : without([entry], hardFile);
+    };
     const member = {
       ...settled,
-      trackFiles: files.flatMap((entry) => without([entry], entry.weight === 1 ? hardFile : undefined)),
+      trackFiles: trackFiles.flatMap(withoutFileWeight),
       trackBfds: without(trackBfds),
       trackInterfaces:
         isOwner || isAtLeast(log.release, '2.0.0') ? trackInterfaces : without(trackInterfaces, hardLink),

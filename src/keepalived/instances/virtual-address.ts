@@ -1,6 +1,7 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
 import { entryShapes, findToken } from '../../../grammar/directives/entries.ts';
 import { isKnownTo } from '../../../grammar/directives/index.ts';
+import { cut } from '../../../grammar/directives/spec.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
@@ -8,7 +9,6 @@ import type { EntryContext } from '../routing/route.ts';
 import { routingNames } from '../routing/routing-configuration.ts';
 import {
   argumentOf,
-  argumentSpan,
   argumentsOf,
   type BoundDirective,
   childrenNamed,
@@ -45,7 +45,7 @@ export function readVirtualAddress(
   { log, trackGroups }: Pick<EntryContext, 'log' | 'trackGroups'>,
 ) {
   const [head] = entry.directive.words;
-  const [, text = '', length] = /^([^/]*)(?:\/(.*))?$/s.exec(head.value) ?? [];
+  const [text, length] = cut(head.value, '/');
   const address = parseIpAddress(text);
   const options = address ? readOptions(entry, address, trackGroups, log) : `${head.value} is not an address`;
   if (!address || typeof options === 'string') {
@@ -227,7 +227,7 @@ function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length
 }
 
 function reportUnknown(word: Word, log: ReadingLog): void {
-  const second = parseIpAddress(word.value.split('/', 1)[0] ?? '') !== undefined;
+  const second = parseIpAddress(cut(word.value, '/')[0]) !== undefined;
   log.warn(second ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
     summary: `'${word.value}' is not an option of an address`,
     detail: second
@@ -327,8 +327,7 @@ function readVersion(
   log: ReadingLog,
 ): Setting<2 | 3> | undefined {
   let own: Setting<2 | 3> | undefined;
-  const lines = childrenNamed(block, 'version', 'native_ipv6');
-  for (const line of lines) {
+  for (const line of childrenNamed(block, 'version', 'native_ipv6')) {
     const isDecided = decides !== undefined && block.children.indexOf(decides) < block.children.indexOf(line);
     if (line.directive.words[0].value === 'native_ipv6') {
       if (isDecided && family === 'ipv4') log.ignore(line, 'The instance is IPv4 already.');
@@ -339,11 +338,7 @@ function readVersion(
     const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
     if (given === undefined || (earlier !== undefined && earlier !== given)) {
       const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
-      log.refuse(line, reason, undefined, {
-        summary: `version ${argumentOf(line)}: ${reason}`,
-        at: argumentSpan(line),
-        help: 'delete the line',
-      });
+      log.refuse(line, reason, undefined, { help: 'delete the line' });
     } else if (own) log.ignore(line, 'The version is already set.');
     else own = { value: given === 2 ? 2 : 3, from: line };
   }

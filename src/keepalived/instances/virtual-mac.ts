@@ -13,8 +13,8 @@ import type { InstanceFacts } from './instance-facts.ts';
 export function readVirtualInterface(facts: InstanceFacts) {
   const { block, log, saysUnicast, hasInterface } = facts;
   const vmacs = childrenNamed(block, 'use_vmac');
-  const ipvlans = childrenNamed(block, 'use_ipvlan');
-  const from = ipvlans[0] ?? vmacs[0];
+  const [ipvlan, ...repeats] = childrenNamed(block, 'use_ipvlan');
+  const from = ipvlan ?? vmacs[0];
   const base = log.flag(block, 'vmac_xmit_base');
   if (base && vmacs.length === 0) takeBack(base, 'vmac_xmit_base needs use_vmac', log);
   if (!from) return undefined;
@@ -22,7 +22,8 @@ export function readVirtualInterface(facts: InstanceFacts) {
     return takeBack(from, 'a unicast instance without an interface can have none', log);
   /** Adverts are sent from the base interface. */
   const sendsFromBase = vmacs.length > 0 && readsFromBase(base, from, facts);
-  const read = ipvlans.length > 0 ? readIpvlan(ipvlans, facts) : readVmac(vmacs, facts);
+  for (const repeat of repeats) log.repeated(repeat, from, 'use_ipvlan');
+  const read = ipvlan ? readIpvlan(ipvlan, facts) : readVmac(vmacs, facts);
   return { ...read, sendsFromBase, from };
 }
 
@@ -102,12 +103,10 @@ function readMac(text: string): readonly number[] | string {
   return isStandard ? 'in the range that the standard reserves' : octets;
 }
 
-/** An address, a mode and a name, the first of each; a second use_ipvlan is ignored. */
-function readIpvlan([line, ...repeats]: readonly BoundDirective[], facts: InstanceFacts): Described {
+/** An address, a mode and a name, the first of each. */
+function readIpvlan(line: BoundDirective, facts: InstanceFacts): Described {
   const { log, family } = facts;
   const read: Described = { kind: 'ipvlan' };
-  if (!line) return read;
-  for (const repeat of repeats) log.repeated(repeat, line, 'use_ipvlan');
   for (const word of describingWords(line, facts)) {
     // An address whose prefix length, if it has one, fits; anything else is a name.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];

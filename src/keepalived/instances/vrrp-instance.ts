@@ -221,10 +221,13 @@ function readPreemption(
 
 /** How the adverts of an instance are sent, apart from its interface, source and peers. */
 function readTransport(facts: InstanceFacts) {
-  const { block, log, isUnicast, hasSource } = facts;
+  const { block, log, isUnicast, hasSource, hasInterface } = facts;
   const source = log.flag(block, 'track_src_ip');
   if (source && !hasSource) takeBack(source, 'no source address is configured', log);
-  checkVrf(facts);
+  // The first one is used, and only in a unicast instance without an interface.
+  const vrf = log.first(block, 'vrf', (line) => ({ value: line }));
+  if (vrf && (!isUnicast || hasInterface))
+    takeBack(vrf, 'it is for unicast instances without an interface', log);
   log.last(block, 'old_unicast_checksum', undefined, readChecksum);
   const fault = log.flag(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
@@ -264,13 +267,6 @@ function readGroup({
   if (!isUnicast) return given.value ? given : globals.multicastGroups[family];
   if (given.from) takeBack(given.from, 'adverts go to the peers', log);
   return { value: undefined };
-}
-
-/** The first one is used, and only in a unicast instance without an interface. */
-function checkVrf({ block, isUnicast, hasInterface, log }: InstanceFacts): void {
-  const first = log.first(block, 'vrf', (line) => ({ value: line }));
-  if (first && (!isUnicast || hasInterface))
-    takeBack(first, 'it is for unicast instances without an interface', log);
 }
 
 function readChecksum(line: BoundDirective): Reading<undefined> {

@@ -46,14 +46,16 @@ export class StaticReader {
 
   /** Members are looked up when everything is read: a group without any is removed, its entries stay. */
   settle(instances: ReadonlySet<string>) {
-    const { trackGroups } = this.found;
-    return {
-      ...this.found,
-      trackGroups: trackGroups.map((group) => ({
-        ...group,
-        members: group.members.filter((name) => instances.has(name) || this.reportMember(group, name)),
-      })),
-    };
+    const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
+      for (const unknown of members.filter((member) => !instances.has(member)))
+        this.context.log.say(directive, keepalivedFindings.unknownMember, {
+          summary: `track_group ${name} names ${unknown}, which is not a vrrp_instance`,
+          detail: 'Keepalived ignores the name.',
+          help: 'correct the name, or remove it',
+        });
+      return { name, directive, members: members.filter((member) => instances.has(member)) };
+    });
+    return { ...this.found, trackGroups };
   }
 
   private readTrackGroup(block: BoundDirective): void {
@@ -74,14 +76,5 @@ export class StaticReader {
       detail: 'Keepalived skips it as a whole.',
       help: 'give it a name of its own',
     });
-  }
-
-  private reportMember({ name, directive }: TrackGroup, member: string): false {
-    this.context.log.say(directive, keepalivedFindings.unknownMember, {
-      summary: `track_group ${name} names ${member}, which is not a vrrp_instance`,
-      detail: 'Keepalived ignores the name.',
-      help: 'correct the name, or remove it',
-    });
-    return false;
   }
 }
