@@ -106,6 +106,7 @@ export function cibXml(plan: Plan): string {
 export function configurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
+  const options = 'cib-bootstrap-options';
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
     why(origin),
     ...element('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
@@ -114,7 +115,7 @@ export function configurationXml(plan: Plan): string[] {
   return element('configuration', {}, [
     ...element('crm_config', {}, [
       ...properties.map(({ name, origin }) => commentXml(visibleLine(`${name}: ${origin.why}`))),
-      ...valuesXml('cluster_property_set', 'cib-bootstrap-options', settings),
+      ...listXml('cluster_property_set', pairsXml(options, settings), { id: options }),
     ]),
     ...element('nodes', {}, nodesXml(plan)),
     ...element('resources', {}, resourcesXml(plan)),
@@ -122,8 +123,8 @@ export function configurationXml(plan: Plan): string[] {
       ...plan.constraints.flatMap((constraint) => [why(constraint.origin), ...locationXml(constraint)]),
       ...relationsXml(plan),
     ]),
-    ...listXml('fencing-topology', {}, topology),
-    ...listXml('alerts', {}, alerting),
+    ...listXml('fencing-topology', topology),
+    ...listXml('alerts', alerting),
   ]);
 }
 
@@ -143,55 +144,34 @@ function resourcesXml(plan: Plan): string[] {
     const members = (kind === 'group' ? resource.members : [resource.of]).flatMap(
       (memberId) => byId.get(memberId) ?? [],
     );
-    const inside = [
-      ...members.flatMap(resourceXml),
-      ...valuesXml('meta_attributes', `${id}-meta_attributes`, meta),
-    ];
+    const inside = [...members.flatMap(resourceXml), ...valuesXml('meta_attributes', id, meta)];
     return [why(origin), ...element(kind, { id }, inside)];
   };
   return contentsOf(plan).outermost.flatMap(resourceXml);
 }
 
-/** A primitive on one line, in the quotes of whoever reads it. */
-export function primitiveElement(primitive: Primitive, quote: Quote): string {
-  return onOneLine(primitiveXml(primitive, quote));
-}
-
-function primitiveXml(primitive: Primitive, quote: Quote = quoteXml): string[] {
+/** A primitive as lines. */
+export function primitiveXml(primitive: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = primitive;
-  const operations = allOperations(primitive).flatMap((operation) => operationXml(id, operation, quote));
-  return element(
-    'primitive',
-    { id, ...agentAttributes(agent) },
-    [
-      ...valuesXml('instance_attributes', `${id}-instance_attributes`, attributes, quote),
-      ...attributesOnNodes.map(({ node, attributes: own }, index) =>
-        nodeAttributesElement(id, index, own, quote).join(quote(node).slice(1, -1)),
-      ),
-      ...valuesXml('meta_attributes', `${id}-meta_attributes`, meta, quote),
-      ...listXml('operations', {}, operations),
-    ],
-    quote,
-  );
+  const operations = allOperations(primitive).flatMap((operation) => operationXml(id, operation));
+  return element('primitive', { id, ...agentAttributes(agent) }, [
+    ...valuesXml('instance_attributes', id, attributes),
+    ...attributesOnNodes.map(({ node, attributes: own }, index) =>
+      nodeAttributesElement(id, index, own).join(quoteXml(node).slice(1, -1)),
+    ),
+    ...valuesXml('meta_attributes', id, meta),
+    ...listXml('operations', operations),
+  ]);
 }
 
 /** Parameters that hold on one node, as XML before and after the node's name. They come before those for all nodes. */
-export function nodeAttributesElement(
-  resource: string,
-  index: number,
-  values: Values,
-  quote: Quote = quoteXml,
-): string[] {
+export function nodeAttributesElement(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;
   const onNode = { id: `${id}-expr`, attribute: '#uname', operation: 'eq', value: '@' };
-  const rule = element(
-    'rule',
-    { id: `${id}-rule`, score: 'INFINITY' },
-    element('expression', onNode, [], quote),
-    quote,
+  const rule = element('rule', { id: `${id}-rule`, score: 'INFINITY' }, element('expression', onNode));
+  const text = onOneLine(
+    element('instance_attributes', { id, score: '1' }, [...rule, ...pairsXml(id, values)]),
   );
-  const inside = [...rule, ...pairsXml(id, values, quote)];
-  const text = onOneLine(element('instance_attributes', { id, score: '1' }, inside, quote));
   const at = text.indexOf('@');
   return [text.slice(0, at), text.slice(at + 1)];
 }
@@ -204,13 +184,12 @@ function agentAttributes(agent: string): Values {
   return { class: family, provider, type: rest.slice(1).join(':') };
 }
 
-function operationXml(resource: string, { name, options }: Operation, quote: Quote): string[] {
+function operationXml(resource: string, { name, options }: Operation): string[] {
   const id = `${resource}-${name}-interval-${options['interval']}`;
   // What the agent is told is no attribute of the operation.
   const { OCF_CHECK_LEVEL: depth, ...own } = options;
   const told = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
-  const inside = valuesXml('instance_attributes', `${id}-instance_attributes`, told, quote);
-  return element('op', { id, name, ...own }, inside, quote);
+  return element('op', { id, name, ...own }, valuesXml('instance_attributes', id, told));
 }
 
 /** A location constraint as pcs makes it. */
@@ -255,17 +234,13 @@ function relationsXml({ colocations, orders }: Plan): string[] {
   ];
 }
 
-/** An alert as lines; crmsh takes the same in its own quotes. */
-export function alertXml({ id, path, options, recipients }: Alert, quote: Quote = quoteXml): string[] {
-  const inside = [
-    ...valuesXml('instance_attributes', `${id}-instance_attributes`, options, quote),
-    ...recipients.flatMap((recipient) => element('recipient', { ...recipient }, [], quote)),
-  ];
-  return element('alert', { id, path }, inside, quote);
+/** An alert as lines. */
+export function alertXml({ id, path, options, recipients }: Alert): string[] {
+  return element('alert', { id, path }, [
+    ...valuesXml('instance_attributes', id, options),
+    ...recipients.flatMap((recipient) => element('recipient', { ...recipient })),
+  ]);
 }
-
-/** Writes an attribute's value, quotes and all, for whoever reads it. */
-type Quote = (text: string) => string;
 
 type Values = Readonly<Record<string, string>>;
 
@@ -274,29 +249,25 @@ function why(origin: Origin): string {
   return commentXml(whyLine(origin));
 }
 
-function element(
-  name: string,
-  values: Values,
-  inside: readonly string[] = [],
-  quote: Quote = quoteXml,
-): string[] {
-  const attributes = Object.entries(values).map(([attribute, value]) => ` ${attribute}=${quote(value)}`);
+function element(name: string, values: Values, inside: readonly string[] = []): string[] {
+  const attributes = Object.entries(values).map(([attribute, value]) => ` ${attribute}=${quoteXml(value)}`);
   const head = `<${name}${attributes.join('')}`;
   return inside.length === 0 ? [`${head}/>`] : [`${head}>`, ...indent(inside), `</${name}>`];
 }
 
-/** A list of names and values; nothing where there are none. */
-function valuesXml(list: string, id: string, values: Values, quote: Quote = quoteXml): string[] {
-  return listXml(list, { id }, pairsXml(id, values, quote), quote);
+/** A list of names and values of the element `owner`; nothing where there are none. */
+function valuesXml(list: string, owner: string, values: Values): string[] {
+  const id = `${owner}-${list}`;
+  return listXml(list, pairsXml(id, values), { id });
 }
 
-function listXml(name: string, values: Values, inside: readonly string[], quote?: Quote): string[] {
-  return inside.length === 0 ? [] : element(name, values, inside, quote);
+function listXml(name: string, inside: readonly string[], values: Values = {}): string[] {
+  return inside.length === 0 ? [] : element(name, values, inside);
 }
 
-function pairsXml(id: string, values: Values, quote: Quote): string[] {
+function pairsXml(id: string, values: Values): string[] {
   return Object.entries(values).flatMap(([name, value]) =>
-    element('nvpair', { id: `${id}-${name}`, name, value }, [], quote),
+    element('nvpair', { id: `${id}-${name}`, name, value }),
   );
 }
 

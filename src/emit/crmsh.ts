@@ -6,12 +6,12 @@ import {
   allOperations,
   locationXml,
   onOneLine,
-  primitiveElement,
+  primitiveXml,
   ruleInWords,
   scoreOption,
 } from './cib.ts';
 import { whyLine } from './command-words.ts';
-import { quoteXmlWord, withoutHyphenPairs } from './escaped-text.ts';
+import { valuesAsWords, withoutHyphenPairs } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
 
 // Without two hyphens in a row: crmsh makes comments of XML of them.
@@ -45,7 +45,7 @@ export function crmshConfiguration(plan: Plan): string {
     }),
     ...(fencingLevels.length > 0 ? [topology(fencingLevels)] : []),
     // In its own form the ids of recipients could not be said.
-    ...alerts.map((alert) => explained(alert, `xml ${onOneLine(alertXml(alert, quoteXmlWord))}`)),
+    ...alerts.map((alert) => explained(alert, xmlStatement(alertXml(alert)))),
   ];
   const head = targetHead(plan, how).map(comment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
@@ -61,8 +61,7 @@ function statementOf(resource: Resource): string[] {
 function primitive(resource: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = resource;
   const values = [{ attributes }, ...attributesOnNodes].flatMap((given) => Object.values(given.attributes));
-  // The form that crmsh itself shows for what it has no words for.
-  if (!values.every(isCrmshWord)) return [`xml ${primitiveElement(resource, quoteXmlWord)}`];
+  if (!values.every(isCrmshWord)) return [xmlStatement(primitiveXml(resource))];
   return statement([
     `primitive ${id} ${agent}`,
     section('params', attributes),
@@ -80,8 +79,13 @@ function location(constraint: Constraint): string {
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
   // crmsh has no words for alternatives on one node.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
-    return `xml ${onOneLine(locationXml(constraint))}`;
+    return xmlStatement(locationXml(constraint));
   return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${ruleInWords(constraint)}`;
+}
+
+/** The form that crmsh itself shows for what it has no words for. */
+function xmlStatement(lines: readonly string[]): string {
+  return `xml ${valuesAsWords(onOneLine(lines))}`;
 }
 
 /** One statement for the whole topology; the devices of a level stand with a comma between. */

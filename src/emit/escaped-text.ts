@@ -19,9 +19,9 @@ export function quoteXml(text: string): string {
   return `"${text.replace(/[&<>"\t\n\r]|[\p{Cf}\p{Zl}\p{Zp}]/gu, reference)}"`;
 }
 
-/** The same with nothing but ASCII and no blank at all, for readers that join and split what they read at blanks. */
-export function quoteXmlWord(text: string): string {
-  return quoteXml(text).replace(/[^!-~]/gu, reference);
+/** Elements whose values have nothing but ASCII and no blank at all, for readers that join and split what they read at blanks. */
+export function valuesAsWords(xml: string): string {
+  return xml.replace(/"[^"]*"/g, (value) => value.replace(/[^!-~]/gu, reference));
 }
 
 function reference(character: string): string {
