@@ -1,4 +1,4 @@
-import type { CommandStep, Place, PlanNode } from '../plan/plan.ts';
+import type { Command, PlanNode } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import { placesInWords } from './report-fates.ts';
 
@@ -8,7 +8,7 @@ import { placesInWords } from './report-fates.ts';
  */
 export type CommandWord = string | VariableWord;
 
-export interface VariableWord {
+interface VariableWord {
   /** Name of the shell variable. */
   readonly variable: string;
   /** Its default. */
@@ -19,25 +19,11 @@ export interface VariableWord {
   readonly prefix?: string;
 }
 
-/** The parts of the scripts that commands belong to, in the order in which they run, each with its step of migrate.sh. */
-export const steps = {
-  auth: 'cluster',
-  setup: 'cluster',
-  properties: 'configure',
-  resources: 'configure',
-  constraints: 'configure',
-  alerts: 'configure',
-} as const satisfies Record<string, CommandStep>;
-export type CommandPart = keyof typeof steps;
-
 /** A command before it is flattened to the plan's argv. */
-export interface ScriptCommand {
-  readonly part: CommandPart;
+export interface ScriptCommand extends Omit<Command, 'argv'> {
   readonly words: readonly CommandWord[];
   /** Of the first of those that stand together: what they are for. */
   readonly heading?: string;
-  readonly why: string;
-  readonly from: readonly Place[];
 }
 
 /** The words as the program receives them while every variable has its default. */

@@ -15,15 +15,7 @@ import {
 } from '../plan/plan.ts';
 import type { PcsDialect } from '../translation.ts';
 import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
-import {
-  argvOf,
-  type CommandPart,
-  type CommandWord,
-  type NodeWord,
-  nodeWords,
-  type ScriptCommand,
-  steps,
-} from './command-words.ts';
+import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
 import { quoteXml } from './escaped-text.ts';
 import { followingWords } from './target-head.ts';
 
@@ -92,33 +84,29 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
     }),
     // The ids of levels are those that pcs makes.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
-      pcsCommand('resources', ['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
+      pcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
     ...section([
       ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
         const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
-        return pcsCommand('constraints', ['constraint', ...words], origin);
+        return pcsCommand(['constraint', ...words], origin);
       }),
       ...plan.orders.map((order) => {
         const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
         const options = [`kind=${strength}`, ...(symmetrical ? [] : ['symmetrical=false']), `id=${id}`];
         const words = ['order', action, first, 'then', secondAction, second, ...options];
-        return pcsCommand('constraints', ['constraint', ...words], origin);
+        return pcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        followingWords(followed).map((words) => pcsCommand('constraints', words, followed.origin)),
+        followingWords(followed).map((words) => pcsCommand(words, followed.origin)),
       ),
     ]),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
       section([
-        pcsCommand(
-          'alerts',
-          ['alert', 'create', `path=${path}`, `id=${id}`, ...optional('options', options)],
-          origin,
-        ),
+        pcsCommand(['alert', 'create', `path=${path}`, `id=${id}`, ...optional('options', options)], origin),
         ...recipients.map((recipient) => {
           const words = ['alert', 'recipient', 'add', id, `value=${recipient.value}`, `id=${recipient.id}`];
-          return pcsCommand('alerts', words, origin);
+          return pcsCommand(words, origin);
         }),
       ]),
     ),
@@ -150,9 +138,7 @@ function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
     const words = some.map(({ name, value }) => `${name}=${value}`);
     const why = some.map(({ origin }) => origin.why).join('; ');
     const from = some.flatMap(({ origin }) => origin.from);
-    return [
-      pcsCommand('properties', ['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from }),
-    ];
+    return [pcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
   });
 }
 
@@ -167,19 +153,17 @@ function aroundCommands(resource: Resource): ScriptCommand[] {
   const { id, kind, meta, origin } = resource;
   // Without the word `meta`, newer versions warn.
   if (kind === 'clone')
-    return [pcsCommand('resources', ['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
+    return [pcsCommand(['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
   return [
-    pcsCommand('resources', ['resource', 'group', 'add', id, ...resource.members], origin),
-    ...(hasAny(meta)
-      ? [pcsCommand('resources', ['resource', 'meta', id, ...assignments(meta)], origin)]
-      : []),
+    pcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
+    ...(hasAny(meta) ? [pcsCommand(['resource', 'meta', id, ...assignments(meta)], origin)] : []),
   ];
 }
 
 /** Completes a plan: its commands, and the id that its scripts share. */
 export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
-  const commands = layOutCommands(body, pcs).map(({ part, words, why, from }) => ({
-    step: steps[part],
+  const commands = layOutCommands(body, pcs).map(({ step, words, why, from }) => ({
+    step,
     argv: argvOf(words),
     why,
     from,
@@ -191,8 +175,8 @@ export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
 type Reason = Pick<Origin, 'why' | 'from'>;
 type Values = Readonly<Record<string, string>>;
 
-function pcsCommand(part: CommandPart, words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
-  return { part, words: ['pcs', ...words], why, from };
+function pcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
+  return { step: 'configure', words: ['pcs', ...words], why, from };
 }
 
 function hasAny(values: Values): boolean {
@@ -229,20 +213,21 @@ function clusterCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCo
   const timers = assignments(linkTimers(cluster.tokenMs, links));
   const ofEachLink = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
   const transport = ['transport', 'knet', ...ofEachLink.flat()];
+  const totem = ['totem', token, 'token_coefficient=0'];
   return [
-    pcsCommand('auth', ['host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'], {
+    {
+      step: 'cluster',
+      words: ['pcs', 'host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'],
       why: 'pcs asks for the password of hacluster, the account that the nodes know each other by',
       from: [],
-    }),
-    pcsCommand(
-      'setup',
-      [
-        ...['cluster', 'setup', name, ...members(links), ...transport, 'totem', token, 'token_coefficient=0'],
-        // The nodes join it when they boot, as Keepalived started at boot.
-        '--enable',
-      ],
-      { why: timing.why, from: [...named.from, ...timing.from] },
-    ),
+    },
+    {
+      step: 'cluster',
+      // With --enable the nodes join it when they boot, as Keepalived started at boot.
+      words: ['pcs', 'cluster', 'setup', name, ...members(links), ...transport, ...totem, '--enable'],
+      why: timing.why,
+      from: [...named.from, ...timing.from],
+    },
   ];
 }
 
@@ -258,7 +243,7 @@ function createPrimitive(
     ...optional('meta', meta),
     ...(isCloned ? ['clone'] : []),
   ];
-  return pcsCommand('resources', words, origin);
+  return pcsCommand(words, origin);
 }
 
 /** pcs has no words for parameters with a rule. The command comes before the primitive moves into a group. */
@@ -270,13 +255,13 @@ function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} on one node: pcs has no command for it`;
     const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
-    return { part: 'resources', words, why, from: origin.from };
+    return { step: 'configure', words, why, from: origin.from };
   });
 }
 
 function locationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
   const location = (resource: string, words: readonly CommandWord[], origin: Reason) =>
-    pcsCommand('constraints', ['constraint', 'location', resource, ...words], origin);
+    pcsCommand(['constraint', 'location', resource, ...words], origin);
   // All nodes of a resource on one line, which then reads like the priorities side by side.
   const preferences = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'prefers'),

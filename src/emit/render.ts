@@ -13,22 +13,14 @@ interface CompiledTemplate {
   readonly partials: Readonly<Record<string, CompiledTemplate>>;
 }
 
-export type TemplateName =
-  | 'migrate.sh'
-  | 'backup.sh'
-  | 'rollback.sh'
-  | 'check.sh'
-  | 'configure.sh'
-  | 'MIGRATION.md';
-
-const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
+const templates = {
   'migrate.sh': migrate,
   'backup.sh': backup,
   'rollback.sh': rollback,
   'check.sh': check,
   'configure.sh': configure,
   'MIGRATION.md': report,
-};
+} satisfies Record<string, CompiledTemplate>;
 
 /**
  * Fills a template.
@@ -36,7 +28,7 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
  * @param view plain data; a field without a value is null, false or empty, never missing
  * @throws when the template asks for a field that the view lacks, or a helper refuses a value: a bug, not bad input
  */
-export function renderTemplate(name: TemplateName, view: object): string {
+export function renderTemplate(name: keyof typeof templates, view: object): string {
   const { main, partials } = templates[name];
   registerPartials(partials);
   return handlebars.template(main)(view);

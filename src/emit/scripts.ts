@@ -89,9 +89,10 @@ export function watchedBy(plan: Plan): string[][] {
       : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
   });
   const grouped = groupedBy([...attributes, ...services], ({ name }) => name);
-  return [...grouped].map(([name, all]) => {
+  return [...grouped.values()].map((all) => {
+    const [{ name, agent, bad }] = all;
     const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
-    return ['watches', name, all[0]?.agent ?? '', all[0]?.bad ?? '', ...new Set(needing)];
+    return ['watches', name, agent, bad, ...new Set(needing)];
   });
 }
 
@@ -110,7 +111,7 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const word = nodeWords(nodes);
   const commands = layOutCommands(plan, pcs);
-  const ofPart = (...names: readonly string[]) => commands.filter(({ part }) => names.includes(part));
+  const needs = needsOf(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
@@ -124,10 +125,10 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The line of versions whose syntax the commands have; null if all lines take them. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: viewOf(ofPart('auth', 'setup')),
-    planCommands: viewOf(ofPart('properties', 'resources', 'constraints', 'alerts')),
-    needs: needsOf(plan).map((words) => breakCommand(words)),
-    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needsOf(plan).flat()]),
+    clusterCommands: viewOf(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: viewOf(commands.filter(({ step }) => step === 'configure')),
+    needs: needs.map(breakCommand),
+    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** Files for the nodes: those of the plan, and agents, which are the same for all plans. */
     files: files
       .filter((file) => !isAgent(file))
@@ -193,6 +194,7 @@ function needsOf(plan: Plan): CommandWord[][] {
   const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
+  const files = [...wanted.values()].flat();
   const unitsMadeBy = (rule: string) =>
     primitives.flatMap(({ agent, origin }) =>
       origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
@@ -202,13 +204,11 @@ function needsOf(plan: Plan): CommandWord[][] {
     ...(release && alike
       ? [['read_as', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
       : []),
-    ...[...wanted.values()].flatMap((some) =>
-      some.map(({ node, user = '', group = '', access, path }) => [
-        ...['needs_file', 'on', word(node), 'to', access, path],
-        ...(user === '' && group === '' ? [] : ['as', user]),
-        ...(group === '' ? [] : [group]),
-      ]),
-    ),
+    ...files.map(({ node, user = '', group = '', access, path }) => [
+      ...['needs_file', 'on', word(node), 'to', access, path],
+      ...(user === '' && group === '' ? [] : ['as', user]),
+      ...(group === '' ? [] : [group]),
+    ]),
     ...requiredBy(primitives.map(({ agent }) => agent)),
     ...watchedBy(plan),
     ...returnDelays.map(({ group, seconds }) => ['returns_after', group, seconds]),

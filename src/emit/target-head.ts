@@ -7,30 +7,14 @@ import { wrapText } from './escaped-text.ts';
  * demotion is done: a standby has to receive all before it is promoted (pgsqlms refuses otherwise).
  */
 export function followingWords({ id, group, resource }: Followed): string[][] {
+  const order = (name: string, first: string, second: string) => {
+    const actions = [first, resource, 'then', second, group];
+    return ['constraint', 'order', ...actions, 'symmetrical=false', `id=${id}-${name}`];
+  };
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
-    [
-      'constraint',
-      'order',
-      'promote',
-      resource,
-      'then',
-      'start',
-      group,
-      'symmetrical=false',
-      `id=${id}-order`,
-    ],
-    [
-      'constraint',
-      'order',
-      'demote',
-      resource,
-      'then',
-      'stop',
-      group,
-      'symmetrical=false',
-      `id=${id}-order-back`,
-    ],
+    order('order', 'promote', 'start'),
+    order('order-back', 'demote', 'stop'),
   ];
 }
 
@@ -47,13 +31,14 @@ export function targetHead(
 ): string[] {
   const { sources, planId, files, nodes, properties, secrets } = plan;
   const assumed = nodes.filter(({ variable }) => variable !== undefined).map(({ name }) => name);
+  const areAssumed = assumed.length === 1 ? 'is an assumption' : 'are assumptions';
   const fencing = properties.find(({ name }) => name === 'stonith-enabled');
   const renamed = 'Pacemaker 3.0.2 and newer call stonith-enabled fencing-enabled, and warn of the old name.';
   const places = secrets.map(({ placeholder, kind, source }) => `${placeholder}: ${kind} ${source}`);
   const following = (plan.followed ?? []).flatMap(followingWords).map((words) => `pcs ${words.join(' ')}`);
   const paragraphs = [
     `Made by kp2pcm from ${sources.join(', ')}; plan ${planId}.`,
-    assumed.length > 0 && assumedNames(assumed, naming),
+    assumed.length > 0 && `NAMES: ${assumed.join(' and ')} ${areAssumed}. ${naming}`,
     'Keepalived must not hold the addresses while Pacemaker starts them. migrate.sh of the same plan hands them over without a gap, and rollback.sh takes them back; MIGRATION.md says what differs and what is left to do.',
     ...how,
     files.length > 0 &&
@@ -65,9 +50,4 @@ export function targetHead(
       `SECRETS: put them in where these words stand, and keep the file to yourself. ${places.join('; ')}.`,
   ];
   return paragraphs.flatMap((text) => (text ? wrapText(visibleLine(text), width, '  ') : []));
-}
-
-function assumedNames(names: readonly string[], instruction: string): string {
-  const they = names.length === 1 ? 'is an assumption' : 'are assumptions';
-  return `NAMES: ${names.join(' and ')} ${they}. ${instruction}`;
 }

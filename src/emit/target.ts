@@ -34,7 +34,7 @@ function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
     return { variable, value, prefix: word.slice(0, -value.length), suffix: '' };
   };
   const commands = layOutCommands(plan, pcs)
-    .filter(({ part }) => part !== 'auth' && part !== 'setup')
+    .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: command.words.map(withSecrets) }));
   return renderTemplate('configure.sh', {
     // Secrets need no instruction here.
@@ -50,16 +50,11 @@ function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   });
 }
 
-const targets: Readonly<
-  Record<
-    TargetName,
-    readonly [write: (plan: Plan, pcs?: PcsDialect) => string, holds: (text: string) => boolean]
-  >
-> = {
-  'configure.sh': [configureScript, isXmlText],
-  'cib.xml': [cibXml, isXmlText],
-  'configure.crm': [crmshConfiguration, isCrmshText],
-  'ha_cluster.yml': [ansibleVariables, isXmlText],
+const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => string>> = {
+  'configure.sh': configureScript,
+  'cib.xml': cibXml,
+  'configure.crm': crmshConfiguration,
+  'ha_cluster.yml': ansibleVariables,
 };
 
 /**
@@ -67,7 +62,8 @@ const targets: Readonly<
  * unchanged; what Ansible's role is given ends as XML too.
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
-  const [write, holds] = targets[name];
+  const write = writers[name];
+  const holds = name === 'configure.crm' ? isCrmshText : isXmlText;
   const { primitives } = contentsOf(plan);
   const refused = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>
     [{ attributes }, ...attributesOnNodes]
