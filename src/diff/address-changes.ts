@@ -1,5 +1,6 @@
-import { listAgent, migratingAgent, migratingIn } from '../plan/contents.ts';
-import type { Plan, PlanAddress, PlanInstance } from '../plan/plan.ts';
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { contentsOf, listAgent, migratingAgent, primitivesIn } from '../plan/contents.ts';
+import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { usualNode } from '../verify/placement-model.ts';
 
@@ -19,13 +20,11 @@ export function withLaterNames(before: Plan, after: Plan): Plan {
 /** The later names of groups, by their earlier ones. */
 export function groupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
-  const holders = new Map<string, string[]>();
-  for (const { group, addresses } of after.instances)
-    for (const { address } of addresses) holders.set(address, [...(holders.get(address) ?? []), group]);
+  const holders = byAddress(membersOf(after));
   const pairs = before.instances.flatMap(({ group: old, addresses }) => {
     const common = new Map(later.has(old) ? [[old, 0]] : []);
-    for (const fresh of addresses.flatMap(({ address }) => holders.get(address) ?? []))
-      common.set(fresh, (common.get(fresh) ?? 0) + 1);
+    for (const { instance } of addresses.flatMap(({ address }) => holders.get(address) ?? []))
+      common.set(instance.group, (common.get(instance.group) ?? 0) + 1);
     return [...common].map(([fresh, count]) => ({ old, fresh, isSame: old === fresh, common: count }));
   });
   const names = new Map<string, string>();
@@ -89,6 +88,8 @@ function membersOf(plan: Plan): Member[] {
   );
 }
 
+const byAddress = (members: readonly Member[]) => groupedBy(members, ({ address }) => address.address);
+
 /** As migrate.sh names it: one that is valid on its interface only has that with it. */
 function nameOf({ address: { address, interfaces, byInterface } }: Member): string {
   return byInterface ? `${address}%${Object.values(interfaces)[0]}` : address;
@@ -96,19 +97,14 @@ function nameOf({ address: { address, interfaces, byInterface } }: Member): stri
 
 /** The same addresses in the earlier plan; where a plan has one on several interfaces, that on the same. */
 function formersOf(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
-  const [news, olds] = [fresh, old].map((members) => {
-    const byText = new Map<string, Member[]>();
-    for (const member of members)
-      byText.set(member.address.address, [...(byText.get(member.address.address) ?? []), member]);
-    return byText;
-  });
+  const [news, olds] = [byAddress(fresh), byAddress(old)];
   const links = ({ address: { interfaces } }: Member) => Object.values(interfaces).join(' ');
   return new Map(
     fresh.flatMap((member) => {
       const text = member.address.address;
-      const [only, ...others] = olds?.get(text) ?? [];
-      const isOnly = others.length === 0 && news?.get(text)?.length === 1;
-      const former = isOnly ? only : olds?.get(text)?.find((earlier) => links(earlier) === links(member));
+      const [only, ...others] = olds.get(text) ?? [];
+      const isOnly = others.length === 0 && news.get(text)?.length === 1;
+      const former = isOnly ? only : olds.get(text)?.find((earlier) => links(earlier) === links(member));
       return former ? [[member.address, former] as const] : [];
     }),
   );
@@ -116,16 +112,12 @@ function formersOf(fresh: readonly Member[], old: readonly Member[]): Map<PlanAd
 
 /** The node that has most of a group's addresses, where migrate.sh begins with it. */
 function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
-  const votes = new Map<string, number>();
   // Of several nodes the one where the group was.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
-  for (const { plan, instance } of sorted) {
-    const node = usualNode(plan, instance);
-    if (node !== undefined) votes.set(node, (votes.get(node) ?? 0) + 1);
-  }
-  return [...votes].sort(([, a], [, b]) => b - a)[0]?.[0];
+  const votes = sorted.flatMap(({ plan, instance }) => usualNode(plan, instance) ?? []);
+  return [...groupedBy(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
 /** What happens to an address that both plans have; nothing if it stays as it is. */
@@ -139,7 +131,7 @@ function changeOf(former: Member, now: Member, later: string | undefined): strin
     const isLost = node !== undefined && !now.instance.nodes.some((holder) => holder.node === node);
     const lost = isLost && `${node} is no longer a node of ${group}`;
     const why = regrouped || lost || `${later} has the highest score of ${group}`;
-    const isMigrating = migratingIn(now.plan).has(now.address.resource);
+    const isMigrating = contentsOf(now.plan).migrating.has(now.address.resource);
     const cost = isMigrating ? 'without a break' : 'and is away for a moment';
     return node === undefined
       ? `${name} moves to ${later}, ${cost}${isMigrating ? '' : ' if it was elsewhere'}: ${why}`
@@ -167,8 +159,7 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
   const { resource } = now.address;
   // Between a resource of its own and a shared one it is handed over.
   if (former.address.resource !== resource) return undefined;
-  const group = now.plan.resources.find(({ id }) => id === now.instance.group);
-  const members = group?.kind === 'group' ? group.members : [];
+  const members = primitivesIn(now.plan, now.instance.group).map(({ id }) => id);
   const others = new Set(
     now.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );
@@ -185,14 +176,8 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
     .find((why) => why !== undefined);
 }
 
-function parametersOn({ resources }: Plan, id: string, node: string | undefined) {
-  const resource = resources.find((candidate) => candidate.id === id);
-  if (resource?.kind !== 'primitive') return undefined;
-  const own = resource.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
-  const parameters: Readonly<Record<string, string>> = {
-    agent: resource.agent,
-    ...resource.attributes,
-    ...own,
-  };
-  return parameters;
+function parametersOn(plan: Plan, id: string, node?: string): Primitive['attributes'] | undefined {
+  const resource = contentsOf(plan).primitive(id);
+  const own = resource?.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
+  return resource && { agent: resource.agent, ...resource.attributes, ...own };
 }

@@ -1,8 +1,9 @@
-import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
+import { entryIn } from '../../grammar/source/grouped.ts';
 import { reportChecks } from '../emit/report-fates.ts';
-import { listOf, reportAddresses } from '../emit/report-instances.ts';
+import { listOf } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
+import { contentsOf } from '../plan/contents.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
@@ -29,19 +30,16 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
 
 /** What each group does if its node fails, or a check on it. */
 function failoversOf(plan: Plan): Failover[] {
-  const constraints = groupedBy(plan.constraints, ({ resource }) => resource);
-  const primitives = plan.resources.filter((resource) => resource.kind === 'primitive');
-  const checks = groupedBy(primitives, ({ attributes }) => attributes['name']);
-  const groups = new Map(plan.resources.map((resource) => [resource.id, resource]));
+  const { locations, setting, byId } = contentsOf(plan);
   const following = new Set(plan.followed?.map(({ group }) => group));
   return plan.instances.flatMap(({ group: id }) => {
     if (following.has(id)) return [];
-    const own = constraints.get(id) ?? [];
+    const own = locations.get(id) ?? [];
     const watched = new Set(
       own.flatMap((constraint) => ('attribute' in constraint ? constraint.attribute : [])),
     );
-    const watching = [...watched].flatMap((name) => checks.get(name) ?? []);
-    const group = groups.get(id);
+    const watching = [...watched].flatMap((name) => setting.get(name) ?? []);
+    const group = byId.get(id);
     // A part of the plan is enough, and the time grows with the plan, not with its square.
     const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
     return failoversOfGroup({ ...part, instances: [], colocations: [] }, id, watching);
@@ -314,7 +312,7 @@ function aboutTheRest(before: Plan, after: Plan, changes: readonly PlanChange[])
     ]),
   );
   const addresses = new Set(
-    [before, after].flatMap((plan) => reportAddresses(plan).map(({ resource }) => resource)),
+    [before, after].flatMap((plan) => contentsOf(plan).addresses.map(({ resource }) => resource)),
   );
   const isTold = ({ kind, name, fields }: PlanChange) =>
     told.has(name) ||

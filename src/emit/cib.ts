@@ -1,5 +1,14 @@
-import { ableToMigrate, contentsOf } from '../plan/contents.ts';
-import type { Alert, AttributeRule, Constraint, Operation, Origin, Plan, Primitive } from '../plan/plan.ts';
+import { ableToMigrate, contentsOf, primitivesIn } from '../plan/contents.ts';
+import type {
+  Alert,
+  AttributeRule,
+  Constraint,
+  Operation,
+  Origin,
+  Plan,
+  Primitive,
+  Resource,
+} from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { whyLine } from './command-words.ts';
 import { commentXml, quoteXml } from './escaped-text.ts';
@@ -107,6 +116,7 @@ export function configurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
   const options = 'cib-bootstrap-options';
+  const resources = contentsOf(plan).outermost.flatMap((resource) => resourceXml(resource, plan));
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
     why(origin),
     ...element('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
@@ -118,7 +128,7 @@ export function configurationXml(plan: Plan): string[] {
       ...listXml('cluster_property_set', pairsXml(options, settings), { id: options }),
     ]),
     ...element('nodes', {}, nodesXml(plan)),
-    ...element('resources', {}, resourcesXml(plan)),
+    ...element('resources', {}, resources),
     ...element('constraints', {}, [
       ...plan.constraints.flatMap((constraint) => [why(constraint.origin), ...locationXml(constraint)]),
       ...relationsXml(plan),
@@ -136,18 +146,11 @@ function nodesXml({ nodes }: Plan): string[] {
   });
 }
 
-function resourcesXml(plan: Plan): string[] {
-  const byId = new Map(plan.resources.map((resource) => [resource.id, resource]));
-  const resourceXml = (resource: Plan['resources'][number]): string[] => {
-    if (resource.kind === 'primitive') return [why(resource.origin), ...primitiveXml(resource)];
-    const { kind, id, meta, origin } = resource;
-    const members = (kind === 'group' ? resource.members : [resource.of]).flatMap(
-      (memberId) => byId.get(memberId) ?? [],
-    );
-    const inside = [...members.flatMap(resourceXml), ...valuesXml('meta_attributes', id, meta)];
-    return [why(origin), ...element(kind, { id }, inside)];
-  };
-  return contentsOf(plan).outermost.flatMap(resourceXml);
+function resourceXml(resource: Resource, plan: Plan): string[] {
+  if (resource.kind === 'primitive') return [why(resource.origin), ...primitiveXml(resource)];
+  const { kind, id, meta, origin } = resource;
+  const members = primitivesIn(plan, id).flatMap((member) => resourceXml(member, plan));
+  return [why(origin), ...element(kind, { id }, [...members, ...valuesXml('meta_attributes', id, meta)])];
 }
 
 /** A primitive as lines. */

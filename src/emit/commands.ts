@@ -1,5 +1,5 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { contentsOf, primitivesIn } from '../plan/contents.ts';
 import { linkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
@@ -56,23 +56,16 @@ function hexadecimal(value: number): string {
  */
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = nodeWords(plan.nodes);
-  const { outermost } = contentsOf(plan);
-  const byId = new Map(plan.resources.map((resource) => [resource.id, resource]));
+  const { outermost, byId } = contentsOf(plan);
   const locations = constraintsByResource(plan);
   return [
     ...clusterCommands(plan, word),
     ...propertyCommands(plan).flatMap((command) => section([command])),
     ...outermost.flatMap((resource) => {
-      const members =
-        resource.kind === 'group'
-          ? resource.members
-          : [resource.kind === 'clone' ? resource.of : resource.id];
-      const primitives = members.flatMap((id) => {
-        const member = byId.get(id);
-        if (member?.kind !== 'primitive') return [];
-        const created = createPrimitive(member, isClonedAtOnce(resource, member));
-        return [created, ...attributesOnNodes(member, word)];
-      });
+      const primitives = primitivesIn(plan, resource.id).flatMap((member) => [
+        createPrimitive(member, isClonedAtOnce(resource, member)),
+        ...attributesOnNodes(member, word),
+      ]);
       return section(
         [
           ...primitives,
@@ -120,11 +113,10 @@ function section([first, ...rest]: readonly ScriptCommand[], heading = first?.wh
 
 /** Of each outermost resource, the location constraints that can be made once it is there: a rule needs the agent of its attribute. */
 function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
-  const { outermost, primitives, clones } = contentsOf(plan);
+  const { outermost, setting, clones } = contentsOf(plan);
   const places = new Map(outermost.map(({ id }, index) => [id, index]));
-  const agents = new Map(primitives.map(({ id, attributes }) => [attributes['name'], id]));
   return groupedBy(plan.constraints, (constraint) => {
-    const agent = 'attribute' in constraint ? agents.get(constraint.attribute) : undefined;
+    const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
     const around = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
     return (places.get(around) ?? -1) > (places.get(constraint.resource) ?? 0) ? around : constraint.resource;
   });

@@ -145,11 +145,6 @@ export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' 
   });
 }
 
-/** The words of a parameter with simple quotes; recognised commands have no others. */
-function plainWords(text: string): string[] {
-  return [...text.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, word = '']) => quoted ?? word);
-}
-
 /** Whether the process that looks after it hears of a change. Up to 0.2.0 each monitor looked. */
 function isTold(agent: string, { interval, command }: Primitive['attributes']): boolean {
   return agent.startsWith('ocf:kp2pcm:track') && command === undefined && interval === undefined;
@@ -176,58 +171,39 @@ const times: Readonly<Record<string, string>> = {
 
 /** The notify scripts of a plan: of which instance or sync group, on which nodes if not on all, when, and how. */
 export function reportNotifyScripts(plan: Plan) {
-  const { notifiers, primitives } = contentsOf(plan);
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
-  return notifiers.flatMap(({ group, clone }) => {
-    const agent = primitives.find(({ id }) => id === clone);
-    if (!agent) return [];
-    return Object.entries(times).flatMap(([event, when]) =>
+  return contentsOf(plan).notifiers.flatMap(({ group, agent }) =>
+    Object.entries(times).flatMap(([event, when]) =>
       [...groupedBy(nodes, (node) => commandInWords(event, node, agent))].flatMap(([command, own]) => {
         const [name = group] = quotedWordsOn(agent.attributes['name'], own[0]);
         const of = own.length === nodes.length ? name : `${name} on ${own.join(', ')}`;
         return command === '' ? [] : [{ of, when, command }];
       }),
-    );
-  });
+    ),
+  );
 }
 
 /** A call of the first script that hears every state, as on the first node; empty without one. */
 export function exampleCall(plan: Plan): string {
-  const { notifiers, primitives } = contentsOf(plan);
-  const agents = notifiers.flatMap(({ clone }) => primitives.filter(({ id }) => id === clone));
-  const [node] = plan.nodes;
-  for (const { attributes } of agents) {
-    const command = quotedWordsOn(attributes['notify'], node?.name);
-    const { type = 'INSTANCE' } = attributes;
+  for (const { agent } of contentsOf(plan).notifiers) {
+    const words = (parameter: string) => quotedWordsOn(agent.attributes[parameter], plan.nodes[0]?.name);
+    if (words('notify').length === 0) continue;
+    const { type = 'INSTANCE' } = agent.attributes;
     // Sync groups have no priority: their scripts hear 0.
-    const priority = type === 'GROUP' ? ['0'] : quotedWordsOn(attributes['priority'], node?.name);
-    if (command.length > 0)
-      return [...command, type, ...quotedWordsOn(attributes['name'], node?.name), 'MASTER', ...priority].join(
-        ' ',
-      );
+    const priority = type === 'GROUP' ? ['0'] : words('priority');
+    return [...words('notify'), type, ...words('name'), 'MASTER', ...priority].join(' ');
   }
   return '';
 }
 
 /** What notify_backup stops would go on where a node gets STOP or FAULT instead, and nothing runs for that. */
 export function reportUnstopped(plan: Plan) {
-  const { notifiers, primitives } = contentsOf(plan);
-  return notifiers.flatMap(({ group, clone }) => {
-    const agent = primitives.find(({ id }) => id === clone);
+  return contentsOf(plan).notifiers.flatMap(({ group, agent }) => {
     const missing = plan.nodes.flatMap(({ name, file }) => {
-      const own = agent && file !== undefined ? commandsOn(name, agent) : [];
-      const runs = (event: string) =>
-        own.some((notified) => notified.event === event && notified.argv.length > 0);
+      const runs = (event: string) => file !== undefined && argvOn(name, event, agent).length > 0;
       return runs('backup') ? ['stop', 'fault'].filter((event) => !runs(event)).map(parameterOf) : [];
     });
-    if (missing.length === 0) return [];
-    const lacks = [...new Set(missing)].join(' and ');
-    return [
-      {
-        of: group,
-        why: `On a node that goes on standby or shuts down only notify_stop runs, where a failed check or link forbids the addresses only notify_fault: the service would keep running there while another node starts it. Give ${lacks} the same command, and translate again.`,
-      },
-    ];
+    return missing.length > 0 ? [{ of: group, lacks: [...new Set(missing)].join(' and ') }] : [];
   });
 }
 
@@ -252,12 +228,15 @@ function commandInWords(event: string, node: string, { attributes }: Primitive):
 const parameterOf = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
 /** The notify scripts of an agent on a node. */
-export function commandsOn(node: string, { id, attributes }: Primitive) {
-  return Object.keys(times).map((event) => ({
-    id,
-    event,
-    argv: wordsOn(plainWords(attributes[parameterOf(event)] ?? ''), node),
-  }));
+export function commandsOn(node: string, agent: Primitive) {
+  return Object.keys(times).map((event) => ({ id: agent.id, event, argv: argvOn(node, event, agent) }));
+}
+
+/** The words of a notify script; recognised commands have only simple quotes. */
+function argvOn(node: string, event: string, { attributes }: Primitive): string[] {
+  const words = (attributes[parameterOf(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
+  const plain = [...words].map(([, quoted, word = '']) => quoted ?? word);
+  return wordsOn(plain, node);
 }
 
 /** The words of a parameter on a node, quoted for sh as they are there. */

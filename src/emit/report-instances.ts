@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { displayWidth } from '../diagnostics/render-human.ts';
-import { contentsOf, migratingIn } from '../plan/contents.ts';
+import { contentsOf, primitivesIn } from '../plan/contents.ts';
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../plan/failover-time.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
@@ -16,7 +16,10 @@ export function reportInstances(plan: Plan) {
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
       : placementInWords(plan, instance),
-    addresses: reportAddresses({ instances: [instance] }),
+    addresses: instance.addresses.map((held) => ({
+      address: `${held.address}/${held.prefixLength}`,
+      interfaces: interfacesInWords(held),
+    })),
   }));
 }
 
@@ -68,16 +71,6 @@ function nameInWords({ group, instances, syncGroup, virtualRouterIds }: PlanInst
   ].join('; ');
 }
 
-export function reportAddresses({ instances }: Pick<Plan, 'instances'>) {
-  return instances.flatMap(({ addresses }) =>
-    addresses.map((address) => ({
-      resource: address.resource,
-      address: `${address.address}/${address.prefixLength}`,
-      interfaces: interfacesInWords(address),
-    })),
-  );
-}
-
 function interfacesInWords({ interfaces }: PlanAddress): string {
   const names = [...new Set(Object.values(interfaces))];
   if (names.length < 2) return names[0] ?? 'not known';
@@ -102,21 +95,20 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
 
 /** What a move costs that no node has to notice: the addresses that stay up, and those that are away; null without any. */
 export function reportMoves(plan: Plan) {
-  const migrating = migratingIn(plan);
-  const addresses = plan.instances.flatMap((instance) => instance.addresses);
+  const { addresses, migrating, primitives } = contentsOf(plan);
   if (addresses.length === 0) return null;
   const away = addresses.filter(({ resource }) => !migrating.has(resource));
   return {
     staying: away.length < addresses.length,
-    hasVirtualMac: plan.resources.some((one) => 'agent' in one && one.agent === 'ocf:kp2pcm:vmac'),
+    hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
     away: listOf(away.map(({ address }) => address)),
   };
 }
 
 /** Addresses that get no placeholder while Keepalived starts again. */
-export function silentAddresses({ instances }: Pick<Plan, 'instances'>): string {
-  const silent = instances.flatMap(({ addresses }) =>
-    addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
+export function silentAddresses(plan: Plan): string {
+  const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
+    byInterface ? address : [],
   );
   return listOf([...new Set(silent)]);
 }
@@ -239,14 +231,11 @@ function instanceLines(instance: PlanInstance, node: string, plan: Plan): string
 
 /** Members in the order in which they start. */
 function membersOf({ group, addresses }: PlanInstance, plan: Plan): string[] {
-  const { groups, primitives } = contentsOf(plan);
-  const services = new Map(primitives.map((primitive) => [primitive.id, serviceInWords(primitive)]));
   const held = groupedBy(addresses, ({ resource }) => resource);
-  const members = groups.find(({ id }) => id === group)?.members ?? [];
-  const lines = members.flatMap(
-    (id) =>
-      held.get(id)?.map((address) => `    ${address.address}/${address.prefixLength}`) ??
-      `    ${services.get(id) ?? id}`,
+  const lines = primitivesIn(plan, group).flatMap(
+    (member) =>
+      held.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
+      `    ${serviceInWords(member)}`,
   );
   if (lines.length <= drawnAddresses + 1) return lines;
   return [...lines.slice(0, drawnAddresses), `    and ${lines.length - drawnAddresses} more`];

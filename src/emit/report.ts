@@ -135,16 +135,15 @@ function nodeToRunOn(plan: Plan): string {
 
 /** Services that --manage-services would add to groups instead of notify scripts, with the id of the scripts' agent. */
 function reportServiceOffers(plan: Plan) {
-  const { primitives, notifiers } = contentsOf(plan);
-  const agents = new Map(primitives.map((primitive) => [primitive.id, primitive]));
+  const { primitives, primitive, notifiers } = contentsOf(plan);
   const configured = plan.nodes.filter(({ file }) => file !== undefined);
-  const owners = notifiers.flatMap(({ group, clone }) => {
-    const agent = agents.get(clone);
-    return agent ? [{ group, nodes: configured.map(({ name }) => commandsOn(name, agent)) }] : [];
-  });
+  const owners = notifiers.map(({ group, agent }) => ({
+    group,
+    nodes: configured.map(({ name }) => commandsOn(name, agent)),
+  }));
   const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
   // A check that stays may depend on the service: then the scripts stay too.
-  const offered = new Set(plan.offers?.map(({ check }) => agents.get(check)?.attributes['name']));
+  const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
   const waiting = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&

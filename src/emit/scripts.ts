@@ -74,10 +74,9 @@ export function requiredBy(agents: readonly string[]): string[][] {
 
 /** What the places of groups depend on: attributes that agents set, and services that run on several nodes. */
 export function watchedBy(plan: Plan): string[][] {
-  const { primitives, clones } = contentsOf(plan);
-  const setting = new Map(primitives.map((primitive) => [primitive.attributes['name'], primitive]));
+  const { setting, clones } = contentsOf(plan);
   const attributes = plan.constraints.flatMap((rule) => {
-    const agent = 'attribute' in rule ? setting.get(rule.attribute) : undefined;
+    const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
     return [{ name: rule.attribute, agent: agent.id, bad: badValue(rule), by: rule.resource, isNeeded }];
@@ -102,6 +101,17 @@ function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string 
   const compared = rule.operation === 'lt' ? '0' : rule.value;
   if (rule.score === '-INFINITY' || rule.score < 0) return compared;
   return compared === '0' ? '1' : '0';
+}
+
+/** Groups that a node takes back only some time after it has returned, with the longest delay of their nodes. */
+function returnDelays(plan: Plan): string[][] {
+  return plan.constraints.flatMap((rule) => {
+    const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
+    const delays = agents.flatMap(({ agent, attributes }) =>
+      agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
+    );
+    return delays.length > 0 ? [['returns_after', rule.resource, `${Math.max(...delays)}`]] : [];
+  });
 }
 
 const width = 112;
@@ -188,7 +198,7 @@ function decisionsOf(plan: Plan): string[] {
 /** What the scripts must know of the nodes besides the commands, as calls of functions that templates/scripts/plan.sh has. */
 function needsOf(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
-  const { leaving, primitives, returnDelays } = contentsOf(plan);
+  const { addresses, primitives } = contentsOf(plan);
   const word = nodeWords(nodes);
   const alike = release && releasesAlike(release);
   const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
@@ -211,10 +221,10 @@ function needsOf(plan: Plan): CommandWord[][] {
     ]),
     ...requiredBy(primitives.map(({ agent }) => agent)),
     ...watchedBy(plan),
-    ...returnDelays.map(({ group, seconds }) => ['returns_after', group, seconds]),
+    ...returnDelays(plan),
     ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
     ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
-    ...leaving.map(({ resource, kind }) => ['leaves', resource, kind]),
+    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves', resource, leaves]] : [])),
     ...(balancers.length > 0
       ? [['balances', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
       : []),
@@ -294,12 +304,13 @@ const parts: readonly Part[] = [
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
   { name: 'followed', in: changing, when: ({ followed = [] }) => followed.length > 0 },
-  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).mounts.length > 0 },
+  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).hasMounts },
   { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
-    when: (plan) => contentsOf(plan).leaving.length > 0 || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
+    when: (plan) =>
+      contentsOf(plan).addresses.some(({ leaves }) => leaves) || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: running, when: ({ balancers: some = [] }) => some.length > 0 },
   {

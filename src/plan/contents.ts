@@ -16,47 +16,54 @@ export function servicesOf(plan: PlanBody): readonly Primitive[] {
   return contentsOf(plan).services;
 }
 
+/** What is in a group or a clone, in the order in which it starts; of a primitive, itself. */
+export function primitivesIn(plan: PlanBody, id: string): Primitive[] {
+  const { byId, primitive } = contentsOf(plan);
+  const resource = byId.get(id);
+  const ids = resource?.kind === 'group' ? resource.members : [resource?.kind === 'clone' ? resource.of : id];
+  return ids.flatMap((member) => primitive(member) ?? []);
+}
+
 function findContents({ resources, instances, constraints }: PlanBody) {
   const primitives = resources.filter((resource) => resource.kind === 'primitive');
   const groups = resources.filter((resource) => resource.kind === 'group');
   const clones = resources.filter((resource) => resource.kind === 'clone');
-  const using = (agent: string) => primitives.filter((primitive) => primitive.agent === agent);
-  const moving = groups.flatMap(({ id: group, members }) => members.map((member) => ({ group, member })));
-  const inside = new Set([...moving.map(({ member }) => member), ...clones.map(({ of }) => of)]);
-  const addresses = instances.flatMap((instance) => instance.addresses);
-  const told = new Map(
-    using('ocf:kp2pcm:notify').map(({ id, attributes }) => [id, attributes['tell'] ?? '']),
-  );
-  const notifiers = moving.flatMap(({ group, member }) => {
-    const clone = told.get(member);
-    return clone === undefined ? [] : [{ group, clone }];
-  });
-  const delaying = groupedBy(using('ocf:kp2pcm:preempt-delay'), ({ attributes }) => attributes['name']);
+  const byId = new Map(resources.map((resource) => [resource.id, resource]));
+  const moving = new Set(groups.flatMap(({ members }) => members));
+  const inside = new Set([...moving, ...clones.map(({ of }) => of)]);
+  const primitive = (id = '') => {
+    const found = byId.get(id);
+    return found?.kind === 'primitive' ? found : undefined;
+  };
   return {
     primitives,
     groups,
     clones,
+    byId,
+    primitive,
     /** Resources that are not inside another one. */
     outermost: resources.filter(({ id }) => !inside.has(id)),
     services: primitives.filter(({ origin }) => /^(?:managed-|notified-)?service$/.test(origin.rule)),
     fenceDevices: primitives.filter(({ agent }) => agent.startsWith('stonith:')),
-    /** Directories that are mounted only where their group runs; those of a clone are mounted on several nodes. */
-    mounts: using('ocf:heartbeat:Filesystem').flatMap(({ id, attributes: { directory } }) =>
-      directory !== undefined && moving.some(({ member }) => member === id)
-        ? [{ resource: id, directory }]
-        : [],
+    /** Whether a directory is mounted only where its group runs; those of a clone are mounted on several nodes. */
+    hasMounts: primitives.some(
+      ({ id, agent, attributes }) =>
+        agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && moving.has(id),
     ),
-    /** Groups that notify the agent of notify scripts when they start and stop, and the clone that has the scripts. */
-    notifiers,
-    /** Groups that a node takes back only some time after it has returned: the longest delay of their nodes. */
-    returnDelays: constraints.flatMap((constraint) => {
-      const agents = constraint.kind === 'rule' ? delaying.get(constraint.attribute) : undefined;
-      if (!agents) return [];
-      const seconds = Math.max(...agents.map(({ attributes }) => Number(attributes['delay'])));
-      return [{ group: constraint.resource, seconds: `${seconds}` }];
-    }),
-    /** Addresses that leave an interface which Keepalived has created for them. */
-    leaving: addresses.flatMap(({ resource, leaves: kind }) => (kind ? [{ resource, kind }] : [])),
+    /** Groups that tell when they start and stop, each with the agent that they tell, which has the notify scripts. */
+    notifiers: groups.flatMap(({ id: group, members }) =>
+      members.map(primitive).flatMap((member) => {
+        const agent = member?.agent === 'ocf:kp2pcm:notify' && primitive(member.attributes['tell']);
+        return agent ? [{ group, agent }] : [];
+      }),
+    ),
+    /** The resources that are on the new node before they leave the old one. */
+    migrating: new Set(resources.filter(({ meta }) => meta['allow-migrate'] === 'true').map(({ id }) => id)),
+    addresses: instances.flatMap(({ addresses }) => addresses),
+    /** Location constraints by their resource. */
+    locations: groupedBy(constraints, ({ resource }) => resource),
+    /** Agents by the node attribute that they set. */
+    setting: groupedBy(primitives, ({ attributes }) => attributes['name']),
   };
 }
 
@@ -101,13 +108,6 @@ const forms: Readonly<Record<string, AddressForm>> = {
 
 /** The agents of kp2pcm whose metadata name the actions of a migration. */
 export const ableToMigrate = /^ocf:kp2pcm:(?:IPaddr2|address|addresses|vmac|route|rule)$/;
-
-/** The resources that are on the new node before they leave the old one. */
-export function migratingIn({ resources }: Plan): ReadonlySet<string> {
-  return new Set(
-    resources.flatMap((resource) => (resource.meta['allow-migrate'] === 'true' ? [resource.id] : [])),
-  );
-}
 
 /** By group, of those with addresses. */
 export function addressFormsOf({ resources }: Plan): ReadonlyMap<string, AddressForm> {

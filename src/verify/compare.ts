@@ -9,7 +9,7 @@ import {
   type Settled,
   settle,
 } from '../keepalived/election.ts';
-import { servicesOf } from '../plan/contents.ts';
+import { contentsOf, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
 import { choicesOf, possibleEvents, type Scenario } from './scenarios.ts';
@@ -59,19 +59,18 @@ export function placementsIn(output: string, plan: Plan): Map<string, Placement>
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
   const places = runningIn(output.slice(heading));
-  const { resources, nodes } = plan;
+  const names = plan.nodes.map(({ name }) => name);
   const services = new Set(servicesOf(plan).map(({ id }) => id));
   return new Map(
-    resources.flatMap((resource) => {
-      if (resource.kind !== 'group') return [];
-      const missing = resource.members.filter((member) => services.has(member) && !places.has(member));
-      const perMember = resource.members
+    contentsOf(plan).groups.map(({ id, members }) => {
+      const missing = members.filter((member) => services.has(member) && !places.has(member));
+      const perMember = members
         .filter((member) => !missing.includes(member))
         .map((member) => places.get(member) ?? []);
-      const found = nodes.map(({ name }) => name).filter((name) => perMember.some((on) => on.includes(name)));
+      const found = names.filter((name) => perMember.some((on) => on.includes(name)));
       const whole = found.length === 0 || perMember.every((on) => on.length === 1 && on[0] === found[0]);
       const lacksService = found.length > 0 && missing.length > 0;
-      return [[resource.id, { nodes: found.sort(), whole, lacksService }] as const];
+      return [id, { nodes: found.sort(), whole, lacksService }];
     }),
   );
 }

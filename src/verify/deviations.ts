@@ -8,7 +8,7 @@ import {
   type TrackedObject,
   withTracked,
 } from '../keepalived/election.ts';
-import { servicesOf } from '../plan/contents.ts';
+import { primitivesIn, servicesOf } from '../plan/contents.ts';
 import type { Fate, Place, Plan, PlanInstance, Resource } from '../plan/plan.ts';
 
 /** Messages of a verification, in addition to its result. */
@@ -199,17 +199,15 @@ function withMembers(
  * the group must run.
  */
 function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, plan: Plan): ElectionGroup {
-  const members = plan.resources.flatMap((resource) =>
-    resource.kind === 'group' && resource.id === id ? resource.members : [],
-  );
+  const members = primitivesIn(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
     if (service.origin.rule === 'managed-service') return [];
     const needed = plan.colocations.find(
       (colocation) => colocation.resource === id && colocation.with === `${service.id}-clone`,
     );
     const places = new Set(service.origin.from.map(lineKey));
-    const score = members.includes(service.id) ? 'INFINITY' : needed?.score;
-    const isMember = members.includes(service.id);
+    const isMember = members.includes(service);
+    const score = isMember ? 'INFINITY' : needed?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
   });
   return withTracked(group, (tracked) => {

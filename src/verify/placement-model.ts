@@ -1,5 +1,4 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../grammar/source/grouped.ts';
 import {
   adjustmentOf,
   after,
@@ -18,13 +17,11 @@ import {
   usualConditions,
 } from '../keepalived/election.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
-import { contentsOf, servicesOf } from '../plan/contents.ts';
+import { contentsOf, primitivesIn, servicesOf } from '../plan/contents.ts';
 import { attributeName, attributePrefixes } from '../plan/element-ids.ts';
-import type { Constraint, Group, Place, Plan, PlanInstance, Primitive, Resource } from '../plan/plan.ts';
+import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
 import { instanceOf } from './deviations.ts';
-
-/** The status section of a CIB, as text: what the scheduler reads about nodes and their attributes. */
 
 export type Attributes = Readonly<Record<string, string>>;
 
@@ -151,6 +148,9 @@ export function trackedBy({ members, syncGroup }: Contender): TrackedObject[] {
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
+/** Found once for each plan: the report asks several times for each group. */
+const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
+
 /** The attributes of each node while every check passes and every file contains 0. */
 function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
@@ -230,11 +230,10 @@ function isAt(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
-function nodesOf({ id }: Primitive, { nodes, constraints }: Plan): string[] {
-  const banned = constraints.flatMap((constraint) =>
-    constraint.kind === 'avoids' && constraint.resource === `${id}-clone` ? [constraint.node] : [],
-  );
-  return nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
+function nodesOf({ id }: Primitive, plan: Plan): string[] {
+  const locations = contentsOf(plan).locations.get(`${id}-clone`) ?? [];
+  const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
+  return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
 
 /** The attributes that a node has under these conditions. */
@@ -272,14 +271,10 @@ export class RunningServices {
 
   constructor({ plan, elections }: { readonly plan: Plan; readonly elections: readonly ElectionGroup[] }) {
     const services = new Set(servicesOf(plan));
-    const agents = new Map(plan.resources.map((resource) => [resource.id, resource]));
-    const units = plan.resources.flatMap((group) =>
-      (group.kind === 'group' ? group.members : []).flatMap((id) => {
-        const member = agents.get(id);
-        return member?.kind === 'primitive' && services.has(member)
-          ? unitsOfAgent(member.agent).map((unit) => ({ unit, group: group.id }))
-          : [];
-      }),
+    const units = contentsOf(plan).groups.flatMap(({ id: group }) =>
+      primitivesIn(plan, group)
+        .filter((member) => services.has(member))
+        .flatMap(({ agent }) => unitsOfAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
       // It should not run then: its group would never come to rest.
@@ -364,12 +359,10 @@ export class PlacementModel implements Scheduler {
   /** @param tested another plan than the subject's own */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
-    this.groups = tested.resources.filter((resource) => resource.kind === 'group');
+    this.groups = contentsOf(tested).groups;
     this.watched = watchedAttributes(plan, elections);
     this.running = new RunningServices({ plan, elections });
-    this.addresses = new Set(
-      tested.instances.flatMap(({ addresses }) => addresses.map(({ resource }) => resource)),
-    );
+    this.addresses = new Set(contentsOf(tested).addresses.map(({ resource }) => resource));
   }
 
   start(): ModelledState {
@@ -454,8 +447,9 @@ export class PlacementModel implements Scheduler {
 
 /** The nodes of a group in normal operation, the best first. `holder` has the group now. */
 export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
-  const { resources, usual } = partsOf(plan);
-  const group = resources.get(id);
+  const usual = knownUsual.get(plan) ?? usualAttributes(plan);
+  knownUsual.set(plan, usual);
+  const group = contentsOf(plan).byId.get(id);
   return nodes
     .map((member) => {
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
@@ -492,33 +486,13 @@ function sumOf(scores: Scores): number {
   return scores.reduce((sum, score) => sum + score, 0);
 }
 
-const known = new WeakMap<Plan, Parts>();
-
-interface Parts {
-  readonly resources: ReadonlyMap<string, Resource>;
-  readonly constraints: ReadonlyMap<string, readonly Constraint[]>;
-  /** The attributes of each node in normal operation. */
-  readonly usual: ReadonlyMap<string, Attributes>;
-}
-
-/** Looked up once for each plan: the report asks several times for each group. */
-function partsOf(plan: Plan): Parts {
-  const parts = known.get(plan) ?? {
-    resources: new Map(plan.resources.map((resource) => [resource.id, resource])),
-    constraints: groupedBy(plan.constraints, ({ resource }) => resource),
-    usual: usualAttributes(plan),
-  };
-  known.set(plan, parts);
-  return parts;
-}
-
 function scoresOf(
   plan: Plan,
   { id, members, meta }: Group,
   { name, attributes }: Node,
   holds: boolean,
 ): Scores {
-  const ofConstraints = (partsOf(plan).constraints.get(id) ?? []).map((constraint) =>
+  const ofConstraints = (contentsOf(plan).locations.get(id) ?? []).map((constraint) =>
     scoreOn(name, attributes, constraint),
   );
   const ofClones = plan.colocations
@@ -535,7 +509,7 @@ function scoresOf(
 }
 
 function hasFailed(plan: Plan, id: string, attributes: Attributes): boolean {
-  const service = partsOf(plan).resources.get(id);
+  const service = contentsOf(plan).byId.get(id);
   return (
     service?.meta['migration-threshold'] !== '0' &&
     Object.entries(attributes).some(
