@@ -20,8 +20,8 @@ export interface Comparison {
   readonly losses?: readonly string[];
 }
 
-/** `texts`: also the differences of the generated files. */
 interface Wishes {
+  /** Also the differences of the generated files. */
   readonly texts?: boolean | undefined;
 }
 
@@ -36,7 +36,7 @@ function sentencesOf(
   ];
   if (changes && changes.length > 0) return [...summary, ...warnings];
   if (artefacts.length === 0) return ['No difference.', ...warnings];
-  const sizes = artefacts.map(({ name, ...diff }) => `${name} (${sizeOf(diff)})`).join(', ');
+  const sizes = artefacts.map((diff) => `${diff.name} (${sizeOf(diff)})`).join(', ');
   return [
     ...warnings,
     changes
@@ -55,7 +55,7 @@ function addressLines({ changes = [], moves = [] }: Comparison): readonly string
 
 const aboutAddresses = 'What becomes of the addresses:';
 
-function sizeOf({ addedLines, removedLines }: Omit<ArtefactDiff, 'name'>): string {
+function sizeOf({ addedLines, removedLines }: ArtefactDiff): string {
   return addedLines + removedLines === 0 ? 'its mode' : `+${addedLines} −${removedLines}`;
 }
 
@@ -66,16 +66,13 @@ export function renderText(
   colours: Colours = noColours,
 ): string {
   const { commands, artefacts } = comparison;
+  const painted = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
   const patches = (wishes.texts ? artefacts : []).map(({ patch }) =>
-    visibleText(patch).replace(/\n$/, '').split('\n'),
+    painted(visibleText(patch).replace(/\n$/, '').split('\n')),
   );
   const addresses = addressLines(comparison).map((line) => `  ${line}`);
-  const parts = [
-    addresses.length > 0 ? [aboutAddresses, ...addresses] : [],
-    sentencesOf(comparison, wishes),
-    commands.map((line) => paintLine(line, colours)),
-  ];
-  return [...parts, ...patches.map((lines) => lines.map((line) => paintLine(line, colours)))]
+  const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
+  return [head, sentencesOf(comparison, wishes), painted(commands), ...patches]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
@@ -116,9 +113,9 @@ export function renderMarkdown(comparison: Comparison, wishes: Wishes = {}): str
   const list = fold(`${commands.length} changed commands`, `${[...listed, ...more].join('\n')}\n`);
   const parts = [head, ...(commands.length > 0 ? [list] : [])];
   let room = commentCharacters - parts.join('').length;
-  for (const { name, patch, ...diff } of wishes.texts ? artefacts : []) {
-    const title = `<code>${name}</code> ${sizeOf({ patch, ...diff })}`;
-    const whole = fold(title, patch);
+  for (const diff of wishes.texts ? artefacts : []) {
+    const title = `<code>${diff.name}</code> ${sizeOf(diff)}`;
+    const whole = fold(title, diff.patch);
     parts.push(
       whole.length <= room ? whole : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`,
     );

@@ -19,7 +19,7 @@ interface Failover {
   readonly cause: string;
   /** Where the group is afterwards; the same node, or none. */
   readonly from: string;
-  readonly to?: string;
+  readonly to: string | undefined;
 }
 
 const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
@@ -60,7 +60,7 @@ function failoversOfGroup(plan: Plan, group: string, checks: readonly Primitive[
   if (from === undefined) return [];
   const failover = (cause: string, event: ClusterEvent): Failover => {
     const [to] = model.next(start, event, { quorate: true }).placements.get(group)?.nodes ?? [];
-    return { group, cause, from, ...(to !== undefined && { to }) };
+    return { group, cause, from, to };
   };
   return [
     failover(`${from} fails`, { kind: 'dies', node: from }),
@@ -100,32 +100,29 @@ function resultOf({ from, to }: Failover, isPast = false): string {
 /** A reviewer reads no more of them. */
 const mostSentences = 10;
 
-/** Sentences about one subject: what changes, or what stays if nothing does. */
-interface Said {
-  readonly changed: readonly string[];
-  readonly same?: string;
-}
-
 /** What the changes mean for the cluster besides the addresses, in at most ten plain sentences; what stays the same is said last. */
 export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
   const former = withLaterNames(before, after);
-  const said: readonly Said[] = [
-    { changed: changedFailovers(former, after) },
-    aboutNodes(before, after),
-    aboutAssumedNodes(after),
-    aboutNames(before, after),
-    aboutGroups(former, after),
-    aboutChecks(former, after),
-    aboutFirstReports(before, after),
-    aboutTimes(before, after),
-    aboutSettings(before, after),
-    aboutTheRest(before, after, changes),
+  const checks = changedChecks(former, after);
+  const [oldTime, time] = [before, after].map(({ cluster }) => secondsInWords(cluster.failoverMs));
+  const failover = `After a node fails, its addresses are up elsewhere in about ${time}`;
+  const changed = [
+    ...changedFailovers(former, after),
+    ...changedNodes(before, after),
+    ...changedNames(before, after),
+    ...changedGroups(former, after),
+    ...checks,
+    ...(oldTime === time ? [] : [`${failover}; it was ${oldTime}.`]),
+    ...changedSettings(before, after),
+    ...otherChanges(before, after, changes),
   ];
-  const changed = said.flatMap((area) => area.changed);
-  const same = said.flatMap((area) =>
-    area.changed.length === 0 && area.same !== undefined ? [area.same] : [],
-  );
+  const same = [
+    ...assumedNodes(after),
+    ...(checks.length === 0 ? ['The checks stay the same.'] : []),
+    ...firstReports(before, after),
+    ...(oldTime === time ? [`${failover}, as before.`] : []),
+  ];
   const shown = [...changed, ...same].slice(0, mostSentences);
   const left = changed.length - mostSentences + 1;
   if (left > 1) shown.splice(-1, 1, `${left} more changes; --format json has all.`);
@@ -134,16 +131,11 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
 
 /** New lines of the configurations that are not translated as they are, with the reason. */
 export function lossesOf(before: Plan, after: Plan): string[] {
-  const keyOf = ({ path, fate, reason }: Fate) => `${fate} ${path} ${reason}`;
-  const known = new Set(before.fates.map(keyOf));
-  const fresh = after.fates.filter((fate) => lossy.includes(fate.fate) && !known.has(keyOf(fate)));
-  const said = [
-    ...new Set(
-      fresh.map(
-        ({ path, fate, reason }) => `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`,
-      ),
-    ),
-  ];
+  const inWords = ({ path, fate, reason }: Fate) =>
+    `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
+  const known = new Set(before.fates.map(inWords));
+  const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(inWords));
+  const said = [...losses].filter((loss) => !known.has(loss));
   const more = said.length - mostLosses;
   return [...said.slice(0, mostLosses), ...(more > 0 ? [`${more} more such lines.`] : [])].map(visibleLine);
 }
@@ -161,62 +153,51 @@ function ifAny(names: readonly string[], singular: string, several: string): str
   return names.length === 0 ? [] : [`${listOf(names)} ${names.length === 1 ? singular : several}.`];
 }
 
-function aboutNodes(before: Plan, after: Plan): Said {
+function changedNodes(before: Plan, after: Plan): string[] {
   const namesOf = ({ nodes }: Plan) => nodes.map(({ name }) => name);
   const [old, fresh] = [namesOf(before), namesOf(after)];
-  return {
-    changed: [
-      ...ifAny(onlyIn(fresh, old), 'is a new node of the cluster', 'are new nodes of the cluster'),
-      ...ifAny(
-        onlyIn(old, fresh),
-        'is no longer a node of the cluster',
-        'are no longer nodes of the cluster',
-      ),
-    ],
-  };
+  return [
+    ...ifAny(onlyIn(fresh, old), 'is a new node of the cluster', 'are new nodes of the cluster'),
+    ...ifAny(onlyIn(old, fresh), 'is no longer a node of the cluster', 'are no longer nodes of the cluster'),
+  ];
 }
 
 /** Nodes that only the file of another one mentions. */
-function aboutAssumedNodes({ nodes }: Plan): Said {
+function assumedNodes({ nodes }: Plan): string[] {
   const assumed = nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const why =
     "only one node's configuration is given, and the names and priorities of its peers are not known";
-  const [same] = ifAny(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
-  return { changed: [], ...(same !== undefined && { same }) };
+  return ifAny(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
 }
 
-function aboutNames(before: Plan, after: Plan): Said {
+function changedNames(before: Plan, after: Plan): string[] {
   const names = groupNames(before, after);
-  return {
-    changed: before.instances.flatMap(({ group }) => {
-      const fresh = names.get(group) ?? group;
-      const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
-      return isRenamed ? [`The group ${group} is now called ${fresh}.`] : [];
-    }),
-  };
+  return before.instances.flatMap(({ group }) => {
+    const fresh = names.get(group) ?? group;
+    const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
+    return isRenamed ? [`The group ${group} is now called ${fresh}.`] : [];
+  });
 }
 
 /** What stays is said of their addresses. */
-function aboutGroups(before: Plan, after: Plan): Said {
+function changedGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
-  return {
-    changed: after.instances.flatMap((now) => {
-      const former = formerOnes.get(now.group);
-      const holder = usualNode(after, now);
-      if (!former)
-        return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
-      const old = usualNode(before, former);
-      return [
-        ...(holder === old ? [] : [holderInWords(now, holder, old)]),
-        ...prioritiesInWords(now, former, holder === old ? holder : undefined),
-        ...(now.preempts === former.preempts
-          ? []
-          : now.preempts
-            ? [`${now.group} now returns to a repaired node with a higher priority.`]
-            : [`${now.group} now stays where it is when a node with a higher priority is repaired.`]),
-      ];
-    }),
-  };
+  return after.instances.flatMap((now) => {
+    const former = formerOnes.get(now.group);
+    const holder = usualNode(after, now);
+    if (!former)
+      return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
+    const old = usualNode(before, former);
+    return [
+      ...(holder === old ? [] : [holderInWords(now, holder, old)]),
+      ...prioritiesInWords(now, former, holder === old ? holder : undefined),
+      ...(now.preempts === former.preempts
+        ? []
+        : now.preempts
+          ? [`${now.group} now returns to a repaired node with a higher priority.`]
+          : [`${now.group} now stays where it is when a node with a higher priority is repaired.`]),
+    ];
+  });
 }
 
 function holderInWords(now: PlanInstance, holder?: string, old?: string): string {
@@ -238,32 +219,29 @@ function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: st
   return [`The priority of ${now.group} is now ${listOf(changed)}${stays}.`];
 }
 
-function aboutChecks(before: Plan, after: Plan): Said {
+function changedChecks(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(reportChecks(before).map((check) => [check.id, check]));
   const now = reportChecks(after);
   const removed = [...formerOnes.keys()].filter((name) => !now.some(({ id }) => id === name));
-  return {
-    changed: [
-      ...now.flatMap(({ id, what, timing, effects }) => {
-        const former = formerOnes.get(id);
-        const effect = effects.join('; ') || 'no effect on addresses';
-        if (!former) return [`${id} is a new check (${what}, ${timing}): ${effect}.`];
-        return [
-          ...(former.what === what ? [] : [`${id} now checks ${what}, before ${former.what}.`]),
-          ...(former.timing === timing ? [] : [`${id} now runs ${timing}, before ${former.timing}.`]),
-          ...(former.effects.join('; ') === effect || former.effects.length + effects.length === 0
-            ? []
-            : [`${id} now has another effect: ${effect}.`]),
-        ];
-      }),
-      ...ifAny(removed, 'is no longer checked', 'are no longer checked'),
-    ],
-    same: 'The checks stay the same.',
-  };
+  return [
+    ...now.flatMap(({ id, what, timing, effects }) => {
+      const former = formerOnes.get(id);
+      const effect = effects.join('; ') || 'no effect on addresses';
+      if (!former) return [`${id} is a new check (${what}, ${timing}): ${effect}.`];
+      return [
+        ...(former.what === what ? [] : [`${id} now checks ${what}, before ${former.what}.`]),
+        ...(former.timing === timing ? [] : [`${id} now runs ${timing}, before ${former.timing}.`]),
+        ...(former.effects.join('; ') === effects.join('; ')
+          ? []
+          : [`${id} now has another effect: ${effect}.`]),
+      ];
+    }),
+    ...ifAny(removed, 'is no longer checked', 'are no longer checked'),
+  ];
 }
 
 /** The commands show this score, which follows from the others. */
-function aboutFirstReports(before: Plan, after: Plan): Said {
+function firstReports(before: Plan, after: Plan): string[] {
   const scoresOf = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
@@ -274,28 +252,17 @@ function aboutFirstReports(before: Plan, after: Plan): Said {
   const isOther = [...scoresOf(after)].some(([id, score]) => (former.get(id) ?? score) !== score);
   const same =
     'Constraints that end in -unreported get another score with the same effect: until its checks have reported, a node takes no addresses from another one.';
-  return { changed: [], ...(isOther && { same }) };
+  return isOther ? [same] : [];
 }
 
-function aboutTimes(before: Plan, after: Plan): Said {
-  const [former, now] = [before, after].map(({ cluster }) => secondsInWords(cluster.failoverMs));
-  const sentence = `After a node fails, its addresses are up elsewhere in about ${now}`;
-  return {
-    changed: former === now ? [] : [`${sentence}; it was ${former}.`],
-    same: `${sentence}, as before.`,
-  };
-}
-
-function aboutSettings(before: Plan, after: Plan): Said {
+function changedSettings(before: Plan, after: Plan): string[] {
   const [former, now] = [before.cluster, after.cluster];
   const partition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
-  return {
-    changed: [
-      ...(former.name === now.name ? [] : [`The cluster is now called ${now.name}; it was ${former.name}.`]),
-      ...(former.fencing === now.fencing ? [] : [`Fencing is now ${now.fencing === 'none' ? 'off' : 'on'}.`]),
-      ...(partition(before) === partition(after) ? [] : [partition(after)]),
-    ],
-  };
+  return [
+    ...(former.name === now.name ? [] : [`The cluster is now called ${now.name}; it was ${former.name}.`]),
+    ...(former.fencing === now.fencing ? [] : [`Fencing is now ${now.fencing === 'none' ? 'off' : 'on'}.`]),
+    ...(partition(before) === partition(after) ? [] : [partition(after)]),
+  ];
 }
 
 const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
@@ -304,11 +271,11 @@ const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fenc
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /** Resources, files and steps that no other sentence is about. */
-function aboutTheRest(before: Plan, after: Plan, changes: readonly PlanChange[]): Said {
+function otherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const told = new Set(
     [before, after].flatMap((plan) => [
       ...reportChecks(plan).flatMap(({ id }) => [id, `${id}-clone`]),
-      ...plan.instances.flatMap(({ group }) => group),
+      ...plan.instances.map(({ group }) => group),
     ]),
   );
   const addresses = new Set(
@@ -320,10 +287,8 @@ function aboutTheRest(before: Plan, after: Plan, changes: readonly PlanChange[])
   const rest = changes.filter(
     (change) => areas.includes(change.area) && !(change.area === 'resource' && isTold(change)),
   );
-  return {
-    changed: (['added', 'removed', 'changed'] as const).flatMap((kind) => {
-      const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);
-      return names.length === 0 ? [] : [`Also ${kind}: ${listOf(names)}.`];
-    }),
-  };
+  return (['added', 'removed', 'changed'] as const).flatMap((kind) => {
+    const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);
+    return names.length === 0 ? [] : [`Also ${kind}: ${listOf(names)}.`];
+  });
 }
