@@ -5,6 +5,7 @@ import {
   type Fate,
   type FateKind,
   fateKinds,
+  lineOf,
   type Origin,
   type Place,
   type Plan,
@@ -55,17 +56,13 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
 
 /** Manual fates that no manual step covers: each directive is listed once. */
 export function manualFatesWithoutStep({ fates, manualSteps }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
-  const told = new Set(manualSteps.flatMap(({ from }) => from.map(placeInWords)));
-  return fates.filter((fate) => fate.fate === 'manual' && !told.has(placeInWords(fate)));
-}
-
-function placeInWords({ file, line }: Place): string {
-  return `${file}:${line}`;
+  const told = new Set(manualSteps.flatMap(({ from }) => from.map(lineOf)));
+  return fates.filter((fate) => fate.fate === 'manual' && !told.has(lineOf(fate)));
 }
 
 /** `lb1.conf:3, lb2.conf:4`, each place once. */
 export function placesInWords(places: readonly Place[]): string {
-  const named = [...new Set(places.map(placeInWords))];
+  const named = [...new Set(places.map(lineOf))];
   const more = named.length - listedDirectives;
   return named.slice(0, listedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }

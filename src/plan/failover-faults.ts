@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import type { FailoverFault, Place } from './plan.ts';
+import { type FailoverFault, placeOf } from './plan.ts';
 
 /** Messages in their order, of which one about today's failover is said once: its further places are notes, unless each has a suggestion. */
 export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
@@ -32,5 +32,3 @@ export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFaul
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? placeOf(place) : [])),
     }));
 }
-
-const placeOf = ({ file, line, column }: Place): Place => ({ file, line, column });

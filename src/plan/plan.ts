@@ -4,6 +4,16 @@ import type { Release } from '../../grammar/source/release.ts';
 /** A place in the input, as in the plan's JSON. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
 
+/** `lb1.conf:3` */
+export function lineOf({ file, line }: Place): string {
+  return `${file}:${line}`;
+}
+
+/** A span without its end. */
+export function placeOf({ file, line, column }: Place): Place {
+  return { file, line, column };
+}
+
 /** Where an element of the plan comes from and how well it matches. */
 export interface Origin {
   /** Name of the rule's file in the directory of its subject, in src/mapping. */

@@ -141,8 +141,7 @@ export class GroupHistory {
   /** The nodes on which Keepalived might have the addresses under these conditions, as far as this history shows. */
   expected(conditions: Conditions): readonly (readonly string[])[] {
     const election = explained(this.group, this.explanation);
-    const possible = follow(this.belief, election, conditions, this.seen.at(-1)?.conditions);
-    return distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+    return nodesIn(election, follow(this.belief, election, conditions, this.seen.at(-1)?.conditions));
   }
 
   /**
@@ -157,7 +156,7 @@ export class GroupHistory {
     if (possible.length === 0) this.continues = false;
     else if (agreeing.length > 0) this.belief = agreeing;
     else {
-      const expected = distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+      const expected = nodesIn(election, possible);
       const announcedBy = this.explain();
       if (!announcedBy) this.continues = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
@@ -242,7 +241,9 @@ function waits(
   return possible.some(({ masters }) => agrees(election, masters, early, explanation));
 }
 
-function distinct<T>(lists: readonly (readonly T[])[]): (readonly T[])[] {
+/** The nodes that have the addresses, for each different result. */
+function nodesIn(election: ElectionGroup, possible: readonly Standing[]): (readonly string[])[] {
+  const lists = possible.map(({ masters }) => activeNodesIn(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
 

@@ -9,7 +9,15 @@ import {
   withTracked,
 } from '../keepalived/election.ts';
 import { primitivesIn, servicesOf } from '../plan/contents.ts';
-import type { Fate, Place, Plan, PlanInstance, Resource } from '../plan/plan.ts';
+import {
+  type Fate,
+  isLoss,
+  lineOf,
+  type Place,
+  type Plan,
+  type PlanInstance,
+  placeOf,
+} from '../plan/plan.ts';
 
 /** Messages of a verification, in addition to its result. */
 export const verifyFindings = findings({
@@ -45,7 +53,7 @@ export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: str
     ),
   );
   const stays = new Map<string, number>();
-  const resources = plan.resources.flatMap((resource): readonly Resource[] => {
+  const resources = plan.resources.flatMap((resource): Plan['resources'] => {
     if (surplus.has(resource.id)) return [];
     if (resource.kind !== 'group') return [resource];
     const members = resource.members.filter((id) => !surplus.has(id));
@@ -121,18 +129,23 @@ const changes: Readonly<Record<string, Change>> = {
 const elsewhere = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
+interface Announcements {
+  readonly plan: Plan;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
 /** What the translation announces of a group, by its messages and fates. */
 export function announcedDeviations(
   group: ElectionGroup,
   instance: PlanInstance,
-  { plan, diagnostics }: { readonly plan: Plan; readonly diagnostics: readonly Diagnostic[] },
+  { plan, diagnostics }: Announcements,
 ): Deviation[] {
-  const own = new Set(linesOf(group).map(lineKey));
+  const own = new Set(linesOf(group).map(lineOf));
   return Object.entries(changes).flatMap(([code, change]): Deviation[] => {
     const lines = diagnostics
       .filter((diagnostic) => diagnostic.code === code)
       .map(({ at, notes }) => [at, ...notes.map((note) => note.at)].flatMap((span) => span ?? []))
-      .filter((spans) => spans.some((span) => own.has(lineKey(span))))
+      .filter((spans) => spans.some((span) => own.has(lineOf(span))))
       .flat();
     if (lines.length === 0) return [];
     const applied = (election: ElectionGroup) => change(election, instance, plan);
@@ -142,10 +155,7 @@ export function announcedDeviations(
 }
 
 /** The election as Pacemaker does it, according to all that the translation announces. */
-export function asAnnounced(
-  group: ElectionGroup,
-  translation: { readonly plan: Plan; readonly diagnostics: readonly Diagnostic[] },
-): ElectionGroup {
+export function asAnnounced(group: ElectionGroup, translation: Announcements): ElectionGroup {
   const instance = instanceOf(group, translation.plan);
   const deviations = instance ? announcedDeviations(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
@@ -158,10 +168,8 @@ export function instanceOf({ contenders }: ElectionGroup, { instances }: Plan): 
 }
 
 function inexactFates({ fates }: Plan, lines: readonly Place[]): Fate[] {
-  const keys = new Set(lines.map(lineKey));
-  return fates.filter(
-    (fate) => (fate.fate === 'approximate' || fate.fate === 'manual') && keys.has(lineKey(fate)),
-  );
+  const keys = new Set(lines.map(lineOf));
+  return fates.filter((fate) => isLoss(fate.fate) && keys.has(lineOf(fate)));
 }
 
 /** The lines that decide a group's elections. */
@@ -172,14 +180,9 @@ export function linesOf({ contenders }: ElectionGroup): Place[] {
   ]);
 }
 
-function lineKey({ file, line }: Pick<Place, 'file' | 'line'>): string {
-  return `${file}:${line}`;
-}
-
 /** Each line once. */
 export function placesOf(spans: readonly Place[]): Place[] {
-  const places = spans.map(({ file, line, column }) => ({ file, line, column }));
-  return [...new Map(places.map((place) => [lineKey(place), place])).values()];
+  return [...new Map(spans.map((span) => [lineOf(span), placeOf(span)])).values()];
 }
 
 /** The election with the same settings for all members of a contender. */
@@ -205,7 +208,7 @@ function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, pl
     const needed = plan.colocations.find(
       (colocation) => colocation.resource === id && colocation.with === `${service.id}-clone`,
     );
-    const places = new Set(service.origin.from.map(lineKey));
+    const places = new Set(service.origin.from.map(lineOf));
     const isMember = members.includes(service);
     const score = isMember ? 'INFINITY' : needed?.score;
     return score === undefined ? [] : [{ id: service.id, score, places, isMember }];
@@ -213,7 +216,7 @@ function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, pl
   return withTracked(group, (tracked) => {
     const counted = new Set<string>();
     return tracked.flatMap((object): TrackedObject[] => {
-      const service = services.find(({ places }) => object.from.some((span) => places.has(lineKey(span))));
+      const service = services.find(({ places }) => object.from.some((span) => places.has(lineOf(span))));
       if (!service) return [object];
       // Several checks of a service are one by then.
       if (counted.has(service.id)) return [];
@@ -256,8 +259,7 @@ function trackedByAny(contender: Contender): TrackedObject[] {
 /** The instances of a sync group that only some nodes have are together on every node. */
 function tiedEverywhere(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupedBy(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
-    const [only, ...others] = some;
-    if (only && others.length === 0) return only;
+    if (some.length === 1) return some[0];
     const tied = some.flatMap(({ syncGroup }) => syncGroup ?? []);
     const syncGroup = {
       tracked: tied.flatMap(({ tracked }) => tracked),

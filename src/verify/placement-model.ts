@@ -269,7 +269,7 @@ export class RunningServices {
     readonly group: string;
   }[];
 
-  constructor({ plan, elections }: { readonly plan: Plan; readonly elections: readonly ElectionGroup[] }) {
+  constructor({ plan, elections }: Pick<VerificationSubject, 'plan' | 'elections'>) {
     const services = new Set(servicesOf(plan));
     const units = contentsOf(plan).groups.flatMap(({ id: group }) =>
       primitivesIn(plan, group)
@@ -305,12 +305,11 @@ export class RunningServices {
   besides(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
     const runs = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
-    const stopped = new Set(
-      this.elections.reduce<ReadonlySet<string>>((all, { election, group }) => {
-        const masters = election.contenders.flatMap(({ node }, index) => (runs(group, node) ? [index] : []));
-        return stoppedServices(election, { ...conditions, stopped: all }, masters, when);
-      }, conditions.stopped ?? new Set()),
-    );
+    let stopped = new Set(conditions.stopped);
+    for (const { election, group } of this.elections) {
+      const masters = election.contenders.flatMap(({ node }, index) => (runs(group, node) ? [index] : []));
+      stopped = new Set(stoppedServices(election, { ...conditions, stopped }, masters, when));
+    }
     for (const { node, key, group } of this.members) {
       if (runs(group, node)) stopped.delete(key);
       else stopped.add(key);
@@ -366,7 +365,7 @@ export class PlacementModel implements Scheduler {
   }
 
   start(): ModelledState {
-    const early = this.settle(usualConditions, new Map(), this.plan.nodes);
+    const early = this.settle(usualConditions, new Map(), () => true);
     const conditions = this.running.besides(usualConditions, new Map(), 'at once');
     return { ...this.withServices(this.settle(conditions, new Map())), early: early.placements };
   }
@@ -374,7 +373,7 @@ export class PlacementModel implements Scheduler {
   next(before: PacemakerState, event: ClusterEvent, { quorate }: { quorate: boolean }): ModelledState {
     const conditions = this.running.after(before, event);
     const early =
-      event.kind === 'returns' && this.settle(conditions, before.placements, [{ name: event.node }]);
+      event.kind === 'returns' && this.settle(conditions, before.placements, (name) => name === event.node);
     const settled = this.withServices(this.settle(conditions, (early || before).placements));
     const state = { ...settled, ...(early && { early: early.placements }) };
     return quorate ? state : { ...state, placements: this.withoutQuorum(before, event) };
@@ -399,17 +398,16 @@ export class PlacementModel implements Scheduler {
     );
   }
 
-  /** @param silent nodes whose agents have not reported yet */
+  /** @param isSilent whether the agents of a node have not reported yet */
   private settle(
     conditions: Conditions,
-    before: PacemakerState['placements'],
-    silent: readonly { readonly name: string }[] = [],
+    before: Placements,
+    isSilent?: (node: string) => boolean,
   ): ModelledState {
     const nodes = this.plan.nodes
       .filter(({ name }) => !conditions.away.has(name))
       .map(({ name }) => {
-        const isSilent = silent.some((node) => node.name === name);
-        const told = isSilent ? this.watched.filter(({ isCounted }) => isCounted) : this.watched;
+        const told = isSilent?.(name) ? this.watched.filter(({ isCounted }) => isCounted) : this.watched;
         return { name, attributes: attributesOn(told, name, conditions) };
       });
     const scores = new Map(

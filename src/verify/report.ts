@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
-import type { Fate, Place } from '../plan/plan.ts';
+import { type Fate, lineOf, type Place } from '../plan/plan.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
 import { linesOf, placesOf } from './deviations.ts';
@@ -41,17 +41,15 @@ export interface VerificationReport {
   readonly differences: readonly ReportedDifference[];
 }
 
+/** How a verification was made, and the messages of its translation. */
+interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'> {
+  readonly diagnostics?: readonly Diagnostic[];
+}
+
 /** Unannounced differences first, then the announced ones; the simplest first. */
 export function reportOf(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
-  {
-    pairsLeftOut,
-    seed,
-    tools,
-    diagnostics = [],
-  }: Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'> & {
-    readonly diagnostics?: readonly Diagnostic[];
-  },
+  { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
 ): VerificationReport {
   const seen = differences.map(reportDifference);
   const reported = [...seen, ...notSimulated(diagnostics, seen)].sort(
@@ -82,7 +80,7 @@ function reportDifference(difference: Difference): ReportedDifference {
     announced: announcedBy !== undefined,
     codes: isMinority ? ['quorum policy'] : [...new Set((announcedBy ?? []).map(({ code }) => code))],
     sentence: differenceInWords(difference),
-    events: scenario.map((event) => scenarioInWords([event])),
+    events: scenario.map(eventInWords),
     keepalived: expected,
     pacemaker: found.nodes,
     scenarios: count,
@@ -96,9 +94,9 @@ function notSimulated(
   diagnostics: readonly Diagnostic[],
   seen: readonly ReportedDifference[],
 ): ReportedDifference[] {
-  const known = new Set(seen.flatMap(({ lines }) => lines.map(({ file, line }) => `${file}:${line}`)));
+  const known = new Set(seen.flatMap(({ lines }) => lines.map(lineOf)));
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
-    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(`${at.file}:${at.line}`)) return [];
+    if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(lineOf(at))) return [];
     const sentence = code === 'KP387' ? summary : `${summary}: with Pacemaker they stay where they are`;
     const nothing = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
     return [{ ...nothing, announced: true, codes: [code], sentence, lines: placesOf([at]) }];
@@ -187,7 +185,7 @@ const mostLines = 12;
 
 function inLines({ sentence, announced, codes, lines, fates, scenarios }: ReportedDifference): string {
   const title = announced ? `announced (${codes.join(', ')})` : 'UNANNOUNCED';
-  const places = lines.slice(0, mostLines).map(({ file, line }) => `${file}:${line}`);
+  const places = lines.slice(0, mostLines).map(lineOf);
   const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
   const where = `${announced ? 'announced at' : 'decided by'} ${places.join(', ')}${more}`;
   const said = [
@@ -209,7 +207,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
   const testCase = (name: string, body: string) =>
     `    <testcase classname="kp2pcm verify" name="${escaped(name)}">${body}</testcase>`;
   const cases = differences.map(({ sentence, announced, codes, lines }) => {
-    const places = lines.map(({ file, line }) => `${file}:${line}`).join(' ');
+    const places = lines.map(lineOf).join(' ');
     const body = announced
       ? `<system-out>announced by ${escaped(codes.join(', '))}</system-out>`
       : `<failure message="${escaped(sentence)}">${escaped(places)}</failure>`;

@@ -13,7 +13,7 @@ import {
   settle,
 } from '../keepalived/election.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
-import type { FailoverFault, Plan } from '../plan/plan.ts';
+import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
 import { GroupHistory, holdersOf, type VerificationSubject } from './compare.ts';
 import { announcedDeviations, instanceOf } from './deviations.ts';
 import {
@@ -37,10 +37,8 @@ function faultsBehind(
   const lines = contenders
     .flatMap(trackedBy)
     .filter(({ kind, name }) => kind === object.kind && name === object.name)
-    .flatMap(({ from }) => from);
-  return (plan.faults ?? []).filter((fault) =>
-    fault.from.some((place) => lines.some(({ file, line }) => file === place.file && line === place.line)),
-  );
+    .flatMap(({ from }) => from.map(lineOf));
+  return (plan.faults ?? []).filter(({ from }) => from.some((place) => lines.includes(lineOf(place))));
 }
 
 /** Where one of the two has a group's addresses, and why. */
