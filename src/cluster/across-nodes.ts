@@ -13,26 +13,10 @@ import {
 import type { Setting } from '../keepalived/words/reading-log.ts';
 import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { effectOfSharedSource } from './cluster-nodes.ts';
-import type { FailoverCluster, FailoverInstance, MemberOf } from './failover-cluster.ts';
+import type { FailoverCluster, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
-export type Member = MemberOf<VrrpInstance>;
-
 export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
-
-/** Where nodes of one instance ignore each other's adverts, or track different checks. */
-function disagreements(
-  instance: FailoverInstance,
-  configurations: readonly NodeConfiguration[],
-): (Diagnostic | undefined)[] {
-  return [
-    names(instance),
-    versions(instance),
-    authentication(instance, configurations),
-    ...tracking(instance),
-    idlePreemption(instance),
-  ];
-}
 
 /** Where a line of the instance is; its first one if there is none. */
 export function placeOf({ configured }: Member, line?: BoundDirective): Span {
@@ -245,14 +229,9 @@ function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
   const priorities = ({ instances }: NodeConfiguration) =>
     instances.map(({ priority }) => priority.value).join();
   if (one.instances.length === 0 || priorities(one) !== priorities(other)) return false;
-  const [lines, others] = [one, other].map(({ directives }) => [...walkBound(directives)]);
-  return (
-    lines?.length === others?.length &&
-    lines?.every(({ path, directive }, index) => {
-      const same = others?.[index];
-      return path === same?.path && directive.text === same.directive.text;
-    }) === true
-  );
+  const lines = ({ directives }: NodeConfiguration) =>
+    JSON.stringify([...walkBound(directives)].map(({ path, directive }) => [path, directive.text]));
+  return lines(one) === lines(other);
 }
 
 function sameFile({ of, copy }: Copy): Diagnostic {
@@ -281,8 +260,8 @@ function swapped(configurations: readonly NodeConfiguration[]): Diagnostic | [] 
     const line = routerIdOf(directives);
     return line && argumentOf(line);
   });
-  const [found] = [byFile, byRouterId].filter((all) => all.length > 0);
-  if (!found) return [];
+  const found = byFile.length > 0 ? byFile : byRouterId;
+  if (found.length === 0) return [];
   const notes = byRouterId.flatMap(({ configuration, told }): Note | [] => {
     const at = routerIdOf(configuration.directives)?.directive.span;
     return at ? { text: `router_id ${told}, in the file of ${configuration.node}`, at } : [];
@@ -350,12 +329,15 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
         masters(instance),
         intervals(instance),
         missing(instance, without),
-        ...disagreements(instance, configurations),
+        names(instance),
+        versions(instance),
+        authentication(instance, configurations),
+        ...tracking(instance),
+        idlePreemption(instance),
       ].filter((found) => found !== undefined),
     );
   });
-  const idle =
-    active.length > 0 ? configurations.filter((configuration) => !active.includes(configuration)) : [];
+  const idle = active.length > 0 ? configurations.filter(({ instances }) => instances.length === 0) : [];
   return [...ofGroups, ...idle.map(withoutInstance)];
 }
 
@@ -510,10 +492,7 @@ function intervals({ name, members }: FailoverInstance): Diagnostic | undefined 
     summary: `${name} has advert_int ${[...values].join(' and ')} on different nodes`,
     detail: 'A version 2 node drops adverts with another interval: both become master.',
     after: onOneNode,
-    ...settings(members, 'advert_int', ({ advertIntervalMs: { value, ...line } }) => ({
-      value: value / 1000,
-      ...line,
-    })),
+    ...settings(members, 'advert_int', ({ advertIntervalMs: ms }) => ({ ...ms, value: ms.value / 1000 })),
     help: 'use one advert_int on all nodes',
   });
 }

@@ -4,7 +4,7 @@ import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import type { ClusterNode, FailoverInstance, MemberOf } from './failover-cluster.ts';
+import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
 /** The nodes that were given and, when there is only one, the peers that it knows of: at least one. */
@@ -20,14 +20,9 @@ export function clusterNodes(
     instances.map((instance) => sourcesOf(names, instance)).filter((row) => row.every(isFixed)),
     names.length,
   );
-  const given = inputs.map((input, index): ClusterNode => {
-    const configuration = configurations.find(({ node }) => node === input.name);
-    return {
-      name: input.name,
-      named: input.named,
-      addresses: links[index] ?? [],
-      file: configuration?.file ?? input.path,
-    };
+  const given = inputs.map(({ name, named, path }, index): ClusterNode => {
+    const file = configurations.find(({ node }) => node === name)?.file ?? path;
+    return { name, named, addresses: links[index] ?? [], file };
   });
   const [only] = configurations;
   if (inputs.length > 1 || !only) return { value: given, diagnostics: [] };
@@ -64,7 +59,7 @@ function onlyOneNode(configuration: NodeConfiguration, assumed: readonly Cluster
   return report(clusterFindings.peersUnknown, {
     summary: `only ${configuration.file} is given: the names and priorities of its peers are not known`,
     detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with a score ${master ? 'just below a MASTER and equal to a BACKUP' : 'equal to this node’s'}, and refuse to run until the names at the top resolve.`,
-    ...(first && { at: first.directive.directive.span }),
+    at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });
 }
@@ -83,8 +78,6 @@ export function movingAddresses(instances: readonly FailoverInstance[]): Readonl
 
 /** Corosync's limit, which pcs keeps: it refuses a ninth address of a node (seen with 0.11.5). */
 export const mostLinks = 8;
-
-type Member = MemberOf<VrrpInstance>;
 
 /** The addresses of the nodes on one network, in the order of the nodes; undefined where that is not known. */
 type Link = readonly (IpAddress | undefined)[];
@@ -138,7 +131,7 @@ function peersOf({ configured: { unicastPeers } }: Member): Map<string, IpAddres
 }
 
 /** A node that sends the adverts of an instance from an address, as its file says. */
-interface Claim extends MemberOf<VrrpInstance> {
+interface Claim extends Member {
   readonly instance: string;
   readonly source: IpAddress;
 }
@@ -157,31 +150,26 @@ export function wrongSources(
   const moving = movingAddresses(instances);
   const release = configurations[0]?.release;
   const owners = new Map<string, Claim>();
-  const found = instances.flatMap((instance) =>
-    [...groupedBy(claimsOf(instance), ({ source }) => addressKey(source))].flatMap(([key, claims]) => {
+  const found = new Map<FailoverInstance, [WrongSource, ...WrongSource[]]>();
+  for (const instance of instances) {
+    const bySource = groupedBy(claimsOf(instance), ({ source }) => addressKey(source));
+    const [first, ...others] = [...bySource].flatMap(([key, claims]): WrongSource | [] => {
       const [claim] = claims;
       const needing = claims.filter(({ configured }) => release && needsSource(configured, release));
       // With priority 255 a node has the address permanently.
       if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== 255))
-        return { instance, wrong: { claims, isVirtual: true } };
+        return { claims, isVirtual: true };
+      if (claims.length > 1) return { claims, isVirtual: false };
       const owner = owners.get(key);
       // Each link has its own link-local addresses.
-      const isTaken = owner && owner.node !== claim.node && !isLinkLocal(claim.source);
-      if (claims.length > 1 || isTaken) {
-        const all: WrongSource['claims'] = claims.length > 1 || !owner ? claims : [claim, owner];
-        return { instance, wrong: { claims: all, isVirtual: false } };
-      }
+      if (owner && owner.node !== claim.node && !isLinkLocal(claim.source))
+        return { claims: [claim, owner], isVirtual: false };
       owners.set(key, claim);
       return [];
-    }),
-  );
-  const grouped = groupedBy(found, ({ instance }) => instance);
-  return new Map(
-    [...grouped].map(([instance, [first, ...others]]) => [
-      instance,
-      [first.wrong, ...others.map(({ wrong }) => wrong)],
-    ]),
-  );
+    });
+    if (first) found.set(instance, [first, ...others]);
+  }
+  return found;
 }
 
 function claimsOf({ name, members }: FailoverInstance): Claim[] {

@@ -262,23 +262,19 @@ export function checksThatMoveNothing(
   );
 }
 
-function idleIn(group: ElectionGroup, inPacemaker: (group: ElectionGroup) => ElectionGroup): Diagnostic[] {
+function idleIn(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
   const counted = group.contenders.map(weightsOf);
   // The number in a file may be anything, and a reverse weight may raise the others.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (counted.every((objects) => objects.length === 0)) return [];
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
-  const [first] = holders.map(([index = -1]) => index);
-  const holder = group.contenders[first ?? -1];
-  if (!holder || first === undefined || holders.some((masters) => masters.length !== 1)) return [];
-  const idleObjects = weightsOf(holder).filter((object) =>
-    holders.every(([index = -1]) => !moves(group, index, object)),
-  );
+  const [first] = holders.flat();
+  if (first === undefined || holders.some((masters) => masters.length !== 1)) return [];
+  const isIdleIn = (election: ElectionGroup) => (object: TrackedObject) =>
+    holders.flat().every((index) => !moves(election, index, object));
+  const idleObjects = counted[first]?.filter(isIdleIn(group)) ?? [];
   if (idleObjects.length === 0) return [];
-  const translated = inPacemaker(group);
-  return idleObjects
-    .filter((object) => holders.every(([index = -1]) => !moves(translated, index, object)))
-    .map((object) => idle(group, first, object));
+  return idleObjects.filter(isIdleIn(inPacemaker())).map((object) => idle(group, first, object));
 }
 
 const isSame = (one: TrackedObject, other: TrackedObject) =>

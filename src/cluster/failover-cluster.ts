@@ -4,7 +4,6 @@ import type {
   VirtualAddress,
   VrrpInstance,
 } from '../keepalived/node-configuration.ts';
-import type { Family } from '../keepalived/words/ip-address.ts';
 
 /** The configurations of all nodes, joined into what fails over together. */
 export interface FailoverCluster {
@@ -38,12 +37,13 @@ export interface MemberOf<T> {
   readonly configured: T;
 }
 
+export type Member = MemberOf<VrrpInstance>;
+
 /** The instances of all nodes that elect one master among themselves. */
 export interface FailoverInstance {
   readonly name: string;
-  readonly family: Family;
   readonly virtualRouterId: number;
-  readonly members: readonly MemberOf<VrrpInstance>[];
+  readonly members: readonly Member[];
   readonly addresses: readonly FailoverAddress[];
 }
 
@@ -54,7 +54,7 @@ export interface FailoverAddress {
 }
 
 /** All instances of a group, as each node has them. */
-export function membersOf({ instances }: Pick<FailoverGroup, 'instances'>): MemberOf<VrrpInstance>[] {
+export function membersOf({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
   return instances.flatMap(({ members }) => members);
 }
 

@@ -126,9 +126,8 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
   return [...drafts].flatMap((members) => {
     const [first] = members;
     if (!first) return [];
-    const { family, virtualRouterId } = first.configured;
-    const addresses = joinAddresses(members);
-    return { name: commonName(members), family, virtualRouterId: virtualRouterId.value, members, addresses };
+    const virtualRouterId = first.configured.virtualRouterId.value;
+    return { name: commonName(members), virtualRouterId, members, addresses: joinAddresses(members) };
   });
 }
 

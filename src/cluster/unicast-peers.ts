@@ -2,9 +2,14 @@ import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
-import { inTurn, type Member, nodesOf, onOneNode, placeOf, withoutCopies } from './across-nodes.ts';
+import { inTurn, nodesOf, onOneNode, placeOf, withoutCopies } from './across-nodes.ts';
 import { otherPeers, wrongSource, wrongSources } from './cluster-nodes.ts';
-import type { FailoverCluster, FailoverInstance } from './failover-cluster.ts';
+import {
+  configuredIn,
+  type FailoverCluster,
+  type FailoverInstance,
+  type Member,
+} from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
 /** Whether the adverts of each node can leave it, and reach all others. */
@@ -14,9 +19,7 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   if (!first) return [];
   const instances = groups.flatMap((group) => group.instances);
   const wrong = wrongSources(instances, configurations);
-  const unsure = new Set(
-    [...wrong.keys()].flatMap(({ members }) => members.map(({ configured }) => configured)),
-  );
+  const unsure = new Set(configuredIn({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
   return [
     ...[...wrong.values()].map((sources) => wrongSource(sources, first.release)),
