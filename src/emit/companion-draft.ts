@@ -11,7 +11,6 @@ import {
 import type { TrackedProcess } from '../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { type MovingGroup, nameGroups } from '../mapping/addresses/moving-group.ts';
-import { lineOf } from '../mapping/placement/scores.ts';
 import {
   hasOneWeight,
   keyOf,
@@ -21,50 +20,26 @@ import {
 } from '../mapping/services/settled-services.ts';
 import { type TrackEffect, trackingOf } from '../mapping/tracking/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
-import type { ClusterSettings } from '../plan/plan.ts';
+import { type ClusterSettings, lineOf } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
-
-/** A unit that checks or notify scripts name: one service, however many scripts name it. */
-type MentionedService = ReturnType<typeof mentionedServices>[number];
 
 /** How one line uses a unit. */
 interface Mention {
   readonly unit: string;
   readonly group: MovingGroup;
+  /** Besides: the script does more than that, or needed-by cannot express the weights of the check. */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
 }
 
-/** The services that the configurations name, group by group in the order of the lines. */
-function mentionedServices(cluster: FailoverCluster) {
+/** By unit what checks and notify scripts say of it, group by group in the order of the lines. */
+function mentionedServices(cluster: FailoverCluster): Map<string, Mention[]> {
   const groups = nameGroups(cluster, new ElementIds(), {}).filter(({ addresses }) => addresses.length > 0);
   const all = groups.flatMap((group) => [...checksOf(group, cluster), ...startsOf(group)]);
-  return [...groupedBy(all, ({ unit }) => unit)].map(([unit, mentions]) => {
-    const counting = mentions.filter(({ role }) => role === 'counted');
-    const starters = mentions.filter(({ role }) => role.startsWith('started'));
-    const starting = new Set(starters.map(({ group }) => group.source.name));
-    const hiding = mentions.find(({ group }) => starting.size === 0 && scriptFilesOf(group).length > 0);
-    return {
-      unit,
-      /** The instance or sync group whose notify scripts start it, where no other does. */
-      follows: starting.size === 1 ? [...starting][0] : undefined,
-      /** Script files of an instance or sync group that checks it; they may start and stop it with the addresses. */
-      hidden: hiding && { name: hiding.group.source.name, files: scriptFilesOf(hiding.group) },
-      /** By how much the score of each instance or sync group is lower where it does not run. */
-      neededBy: [...groupedBy(counting, ({ group }) => group)].map(([{ source }, own]) => ({
-        name: source.name,
-        score: togetherOf(own.flatMap(({ effects }) => effects)),
-      })),
-      /** A check tests more than the service, or needed-by cannot express its weights: it remains. */
-      isAskedBesides: mentions.some(({ role }) => role === 'asked besides'),
-      /** A notify script that starts it continues being run: it does more, or those of several instances start it. */
-      isStartedBesides: starting.size > 1 || mentions.some(({ role }) => role === 'started besides'),
-      commands: [...groupedBy(mentions, ({ text }) => text).values()].map(([first]) => first),
-    };
-  });
+  return groupedBy(all, ({ unit }) => unit);
 }
 
 function checksOf(group: MovingGroup, { configurations }: FailoverCluster): Mention[] {
@@ -151,8 +126,9 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-function prose(...paragraphs: readonly string[]): string[] {
-  return paragraphs.flatMap((text) => wrapText(visibleLine(text), width)).map((line) => `## ${line}`);
+function prose(...paragraphs: readonly (string | false | undefined)[]): string[] {
+  const lines = paragraphs.flatMap((text) => (text ? wrapText(visibleLine(text), width) : []));
+  return lines.map((line) => `## ${line}`);
 }
 
 function proposal(lines: readonly string[]): string[] {
@@ -197,7 +173,7 @@ function servicesSection(cluster: FailoverCluster): string[] {
   // A group may also move only routes.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
   const mentioned = mentionedServices(cluster);
-  if (mentioned.length === 0) {
+  if (mentioned.size === 0) {
     return [
       ...prose('Services that follow the addresses of an instance, or run on every node.'),
       ...proposal([
@@ -213,7 +189,7 @@ function servicesSection(cluster: FailoverCluster): string[] {
       'Services that the scripts check or start. Without these lines the services are only checked, as with Keepalived. With them, Pacemaker starts, monitors and stops them. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by needed-by, with its weight; a check with weight 0 also remains if notify scripts or a FIFO need its result.',
     ),
     ...proposal(['services:']),
-    ...mentioned.flatMap((service) => serviceLines(service, taken)),
+    ...[...mentioned].flatMap(([unit, mentions]) => serviceLines(unit, mentions, taken)),
   ];
 }
 
@@ -225,30 +201,31 @@ function freeName(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-function serviceLines(service: MentionedService, taken: Set<string>): string[] {
-  const { unit, follows, hidden, neededBy, isAskedBesides, isStartedBesides, commands } = service;
+function serviceLines(unit: string, mentions: readonly Mention[], taken: Set<string>): string[] {
+  const having = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
+  const starting = new Set(having('started', 'started besides').map(({ group }) => group.source.name));
+  const [follows] = starting.size === 1 ? starting : [];
+  // The script files of a group that checks it.
+  const hiding = mentions.find(({ group }) => starting.size === 0 && scriptFilesOf(group).length > 0)?.group;
+  const needed = [...groupedBy(having('counted'), ({ group }) => group)].map(
+    ([{ source }, own]) =>
+      `      ${quoteYaml(source.name)}: ${togetherOf(own.flatMap(({ effects }) => effects))}`,
+  );
+  const commands = [...groupedBy(mentions, ({ text }) => text).values()];
   // A valid name of a resource.
   const name = unit.replace(/[^A-Za-z0-9_.-]/g, '-').replace(/^(?![A-Za-z_])/, 's-');
-  const needed = neededBy.map((instance) => `      ${quoteYaml(instance.name)}: ${instance.score}`);
   return [
     ...prose(
-      ...commands.map(({ text, from }) => `${lineOf(from.directive.span)}: ${text}`),
-      ...(isAskedBesides
-        ? ['A check tests more than this, or its weight differs between nodes: it remains.']
-        : []),
-      ...(isStartedBesides
-        ? [
-            'A notify script that starts it is still run: remove the start and stop of the service from that script.',
-          ]
-        : []),
-      ...(follows !== undefined && neededBy.length > 0
-        ? ['A check requires it on every node, but it would run only with the addresses: remove the check.']
-        : []),
-      ...(hidden
-        ? [
-            `${hidden.files.join(' and ')} may start and stop it with the addresses of ${hidden.name}. If so, remove that from the script, and write follows: ${quoteYaml(hidden.name)} instead of clone and needed-by.`,
-          ]
-        : []),
+      ...commands.map(([{ text, from }]) => `${lineOf(from.directive.span)}: ${text}`),
+      having('asked besides').length > 0 &&
+        'A check tests more than this, or its weight differs between nodes: it remains.',
+      (starting.size > 1 || having('started besides').length > 0) &&
+        'A notify script that starts it is still run: remove the start and stop of the service from that script.',
+      follows !== undefined &&
+        needed.length > 0 &&
+        'A check requires it on every node, but it would run only with the addresses: remove the check.',
+      hiding &&
+        `${scriptFilesOf(hiding).join(' and ')} may start and stop it with the addresses of ${hiding.source.name}. If so, remove that from the script, and write follows: ${quoteYaml(hiding.source.name)} instead of clone and needed-by.`,
     ),
     ...proposal([
       `  ${freeName(name.slice(0, 50), taken)}:`,
