@@ -142,16 +142,13 @@ export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' 
   });
 }
 
-/** Whether the process that looks after it hears of a change. Up to 0.2.0 each monitor looked. */
-function isTold(agent: string, { interval, command }: Primitive['attributes']): boolean {
-  return agent.startsWith('ocf:kp2pcm:track') && command === undefined && interval === undefined;
-}
-
 function timingInWords({ agent, operations, attributes }: Primitive): string {
   const monitor = operations.find(({ name }) => name === 'monitor');
   const consecutive = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
-  const { interval, fall, rise } = attributes;
-  if (isTold(agent, attributes)) return 'at once';
+  const { interval, command, fall, rise } = attributes;
+  // The process that looks after it hears of a change. Up to 0.2.0 each monitor looked.
+  if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && interval === undefined)
+    return 'at once';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
   return `every ${every ?? '?'}${consecutive('fall', fall)}${consecutive('rise', rise)}`;
 }

@@ -40,61 +40,26 @@ import {
 import { explainQuorum, minorityInWords } from './report-quorum.ts';
 import { isAgent, requiredBy } from './scripts.ts';
 
-/** The section of MIGRATION.md about IPVS. */
+/** For the section about IPVS; null if no node balances services. */
 function reportBalancing({ balancers = [], fates, instances }: Plan) {
   const [first] = balancers;
   if (!first) return null;
-  const nodes = balancers.map(({ node }) => node).join(', ');
-  return first.keeper === 'keepalived'
-    ? keptChecker(
-        nodes,
-        fates.some(({ path, fate }) => path === 'global_defs/lvs_flush' && fate !== 'ignored'),
-      )
-    : ldirectord(nodes, instances[0]?.group ?? 'GROUP');
-}
-
-const noPause =
-  'The cutover does not interrupt the services: the old Keepalived ends without removing them from the kernel, and the new checker continues with them.';
-const pause = `The cutover interrupts the services: with \`lvs_flush\`, the new checker removes them from the kernel when it starts and then adds them again; connections may break. To avoid this, delete that line from ${checkerFilePath} on each node between the steps \`prepare\` and \`cutover\`.`;
-
-function keptChecker(nodes: string, isFlushed: boolean) {
+  const isKept = first.keeper === 'keepalived';
   return {
-    head: `Keepalived continues checking and balancing on ${nodes}, without VRRP, as \`${checkerUnit}\` with ${checkerFilePath}. It always runs on all of these nodes, as before, so the services are ready on the node that gets the addresses.`,
-    points: [
-      `${isFlushed ? pause : noPause} The new checker detects failed servers with its first checks.`,
-      `After the migration, change virtual servers in ${checkerFilePath} on each node, then run \`systemctl reload ${checkerUnit}\`.`,
-      'If Keepalived stopped on the active node, the addresses moved to another node. If the checker stops now, the addresses stay, systemd restarts it after 5 seconds, and the kernel continues balancing with the last known servers.',
-      `\`${checkerUnit}\` does not use the options in /etc/default/keepalived or /etc/sysconfig/keepalived: add those it needs with \`systemctl edit\`. It reads the password for a client certificate from ${checkerSecretFile}.`,
-    ],
+    isKept,
+    nodes: balancers.map(({ node }) => node).join(', '),
+    file: isKept ? checkerFilePath : ldirectordFilePath,
+    unit: checkerUnit,
+    secretFile: checkerSecretFile,
+    isFlushed: fates.some(({ path, fate }) => path === 'global_defs/lvs_flush' && fate !== 'ignored'),
+    colocation: `\`pcs constraint colocation add ${instances[0]?.group ?? 'GROUP'} with ldirectord-clone\``,
   };
 }
 
-function ldirectord(nodes: string, group: string) {
-  return {
-    head: `ldirectord checks and balances on ${nodes} instead of Keepalived, as a Pacemaker clone with ${ldirectordFilePath}. It always runs on all of these nodes, so the services are ready on the node that gets the addresses.`,
-    points: [
-      'The cutover does not interrupt the services: Keepalived ends without removing them from the kernel, and ldirectord continues with them.',
-      'ldirectord detects a failure after checkinterval times failurecount (consecutive failures); Keepalived tried again after delay_before_retry.',
-      `An address stays where it is if ldirectord fails there. To run a group only where ldirectord runs: \`pcs constraint colocation add ${group} with ldirectord-clone\`.`,
-      'Each of these nodes needs the package ldirectord and the Perl modules for its checks: libwww-perl for pages, libnet-dns-perl for DNS, libmailtools-perl for mail.',
-    ],
-  };
-}
-
-const sourceWords = { file: 'file', environment: 'variable' } as const;
-
-/** What the nodes must have before the migration. */
-function reportBefore(plan: Plan) {
-  const { nodes, secrets } = plan;
-  return {
-    packages: packagesInWords(plan),
-    reach: reachInWords(nodes),
-    runsOn: nodeToRunOn(plan),
-    /** Where the secrets come from, each once; empty without secrets. */
-    secretSources: [...new Set(secrets.map(({ kind, source }) => `the ${sourceWords[kind]} ${source}`))].join(
-      ', ',
-    ),
-  };
+/** Where the secrets come from, each once; empty without secrets. */
+function secretSources({ secrets }: Plan): string {
+  const sources = secrets.map(({ kind, source }) => `the ${kind === 'file' ? kind : 'variable'} ${source}`);
+  return [...new Set(sources)].join(', ');
 }
 
 /** Debian's names, and those that differ on RHEL and its relatives: what templates/scripts/needs.sh installs. */
@@ -175,6 +140,8 @@ function reportView(plan: Plan) {
   const notifyScripts = reportNotifyScripts(plan);
   const drawing = drawCluster(plan);
   const isToldThere = (fate: Fate) => notifyScripts.length > 0 && isOfNotifyScript(fate);
+  const withoutScripts = fates.filter((fate) => !isToldThere(fate));
+  const others = fates.filter((fate) => !isMissingInclude(fate));
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
@@ -183,7 +150,10 @@ function reportView(plan: Plan) {
     missingIncludes: [...groupedBy(fates.filter(isMissingInclude), ({ path }) => path)].map(
       ([path, places]) => ({ path, places: filesInWords(places) }),
     ),
-    ...reportBefore(plan),
+    packages: packagesInWords(plan),
+    reach: reachInWords(nodes),
+    runsOn: nodeToRunOn(plan),
+    secretSources: secretSources(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /** A sentence; empty where the layout has no name. */
     shape: clusterShape(plan).replace(/(?=[:;] )/, ' after the migration'),
@@ -198,40 +168,19 @@ function reportView(plan: Plan) {
     notifyScripts,
     exampleCall: exampleCall(plan),
     notifyDiffers: groupFates(fates.filter(isToldThere), 'approximate'),
-    /** null: no node balances services. */
     balancing: reportBalancing(plan),
-    differs: groupFates(
-      fates.filter((fate) => !isToldThere(fate)),
-      'approximate',
-    ),
+    differs: groupFates(withoutScripts, 'approximate'),
     approximations: reportApproximations(plan),
-    left: withoutEffect
-      .map(([kind, meaning]) => ({
-        meaning,
-        groups: groupFates(
-          fates.filter((fate) => !isMissingInclude(fate)),
-          kind,
-        ),
-      }))
-      .filter(({ groups }) => groups.length > 0),
+    unknown: groupFates(others, 'unknown'),
+    ignored: groupFates(others, 'ignored'),
     fates: fatesInWords(plan),
     failover: reportFailover(plan),
     ...quorumAndFencing(plan),
     files: files
       .filter((file) => !isAgent(file))
-      .map(({ path, mode, why, node }) => ({
-        path,
-        mode,
-        why: node === undefined ? why : `${why}, on ${node} only`,
-      })),
+      .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
   };
 }
-
-/** Outcomes of lines that had no effect before either; of those that are no longer needed plan.json has the reasons. */
-const withoutEffect = [
-  ['unknown', 'Not keywords of keepalived.conf'],
-  ['ignored', 'Keepalived ignored them too'],
-] as const;
 
 /** What only a person can do or decide. */
 function decisions(plan: Plan) {
@@ -280,15 +229,8 @@ function quorumAndFencing(plan: Plan) {
     quorum: explainQuorum(cluster, nodes.length),
     fencingOff: cluster.fencing === 'none',
     devices: contentsOf(plan).fenceDevices.map(({ id, origin }) => ({ id, why: origin.why })),
-    levels: fencingLevels.map(({ node, level, devices }) => ({
-      node,
-      level: `${level}`,
-      devices: devices.join(', '),
-    })),
-    secrets: secrets.map(({ resource, parameter, kind, source }) => ({
-      what: `${parameter} of ${resource}`,
-      where: `${kind} ${source}`,
-    })),
+    levels: fencingLevels.map(({ node, level, devices }) => ({ node, level, devices: devices.join(', ') })),
+    secrets,
   };
 }
 

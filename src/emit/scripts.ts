@@ -336,14 +336,13 @@ export function emitScripts(
       ...(installed.length > 0 ? [installing(installed)] : []),
       'collect_node_functions\nmain "$@"\n',
     ].join('\n');
-    const titles = [...own.map((part) => part.name), ...installed.map(({ path }) => `agent ${nameIn(path)}`)];
+    const titles = [
+      ...own.map((part) => part.name),
+      ...installed.map(({ path }) => `agent ${path.split('/').at(-1)}`),
+    ];
     const view = { ...page, version, parts: wrapText(titles.join(', '), 112), sum: sumOf(fixed) };
     return { name, text: renderTemplate(name, view) + fixed, executable: true };
   });
-}
-
-function nameIn(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 /** The function that installs the agents, each as it is. */
