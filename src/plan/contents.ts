@@ -40,6 +40,7 @@ function findContents({ resources, instances, constraints }: PlanBody) {
     groups,
     clones,
     byId,
+    /** By its id; nothing for another kind of resource. */
     primitive,
     /** Resources that are not inside another one. */
     outermost: resources.filter(({ id }) => !inside.has(id)),
