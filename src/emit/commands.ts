@@ -1,5 +1,5 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf } from '../plan/contents.ts';
+import { contentsOf, primitivesIn } from '../plan/contents.ts';
 import { linkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
@@ -15,15 +15,7 @@ import {
 } from '../plan/plan.ts';
 import type { PcsDialect } from '../translation.ts';
 import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
-import {
-  argvOf,
-  type CommandPart,
-  type CommandWord,
-  type NodeWord,
-  nodeWords,
-  type ScriptCommand,
-  steps,
-} from './command-words.ts';
+import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
 import { quoteXml } from './escaped-text.ts';
 import { followingWords } from './target-head.ts';
 
@@ -64,23 +56,16 @@ function hexadecimal(value: number): string {
  */
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = nodeWords(plan.nodes);
-  const { outermost } = contentsOf(plan);
-  const byId = new Map(plan.resources.map((resource) => [resource.id, resource]));
+  const { outermost, byId } = contentsOf(plan);
   const locations = constraintsByResource(plan);
   return [
     ...clusterCommands(plan, word),
     ...propertyCommands(plan).flatMap((command) => section([command])),
     ...outermost.flatMap((resource) => {
-      const members =
-        resource.kind === 'group'
-          ? resource.members
-          : [resource.kind === 'clone' ? resource.of : resource.id];
-      const primitives = members.flatMap((id) => {
-        const member = byId.get(id);
-        if (member?.kind !== 'primitive') return [];
-        const created = createPrimitive(member, isClonedAtOnce(resource, member));
-        return [created, ...attributesOnNodes(member, word)];
-      });
+      const primitives = primitivesIn(plan, resource.id).flatMap((member) => [
+        createPrimitive(member, isClonedAtOnce(resource, member)),
+        ...attributesOnNodes(member, word),
+      ]);
       return section(
         [
           ...primitives,
@@ -92,33 +77,29 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
     }),
     // The ids of levels are those that pcs makes.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
-      pcsCommand('resources', ['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
+      pcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
     ...section([
       ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
         const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
-        return pcsCommand('constraints', ['constraint', ...words], origin);
+        return pcsCommand(['constraint', ...words], origin);
       }),
       ...plan.orders.map((order) => {
         const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
         const options = [`kind=${strength}`, ...(symmetrical ? [] : ['symmetrical=false']), `id=${id}`];
         const words = ['order', action, first, 'then', secondAction, second, ...options];
-        return pcsCommand('constraints', ['constraint', ...words], origin);
+        return pcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        followingWords(followed).map((words) => pcsCommand('constraints', words, followed.origin)),
+        followingWords(followed).map((words) => pcsCommand(words, followed.origin)),
       ),
     ]),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
       section([
-        pcsCommand(
-          'alerts',
-          ['alert', 'create', `path=${path}`, `id=${id}`, ...optional('options', options)],
-          origin,
-        ),
+        pcsCommand(['alert', 'create', `path=${path}`, `id=${id}`, ...optional('options', options)], origin),
         ...recipients.map((recipient) => {
           const words = ['alert', 'recipient', 'add', id, `value=${recipient.value}`, `id=${recipient.id}`];
-          return pcsCommand('alerts', words, origin);
+          return pcsCommand(words, origin);
         }),
       ]),
     ),
@@ -132,11 +113,10 @@ function section([first, ...rest]: readonly ScriptCommand[], heading = first?.wh
 
 /** Of each outermost resource, the location constraints that can be made once it is there: a rule needs the agent of its attribute. */
 function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
-  const { outermost, primitives, clones } = contentsOf(plan);
+  const { outermost, setting, clones } = contentsOf(plan);
   const places = new Map(outermost.map(({ id }, index) => [id, index]));
-  const agents = new Map(primitives.map(({ id, attributes }) => [attributes['name'], id]));
   return groupedBy(plan.constraints, (constraint) => {
-    const agent = 'attribute' in constraint ? agents.get(constraint.attribute) : undefined;
+    const agent = 'attribute' in constraint ? setting.get(constraint.attribute)?.at(-1)?.id : undefined;
     const around = clones.find(({ of }) => of === agent)?.id ?? agent ?? constraint.resource;
     return (places.get(around) ?? -1) > (places.get(constraint.resource) ?? 0) ? around : constraint.resource;
   });
@@ -150,9 +130,7 @@ function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
     const words = some.map(({ name, value }) => `${name}=${value}`);
     const why = some.map(({ origin }) => origin.why).join('; ');
     const from = some.flatMap(({ origin }) => origin.from);
-    return [
-      pcsCommand('properties', ['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from }),
-    ];
+    return [pcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
   });
 }
 
@@ -167,19 +145,17 @@ function aroundCommands(resource: Resource): ScriptCommand[] {
   const { id, kind, meta, origin } = resource;
   // Without the word `meta`, newer versions warn.
   if (kind === 'clone')
-    return [pcsCommand('resources', ['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
+    return [pcsCommand(['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
   return [
-    pcsCommand('resources', ['resource', 'group', 'add', id, ...resource.members], origin),
-    ...(hasAny(meta)
-      ? [pcsCommand('resources', ['resource', 'meta', id, ...assignments(meta)], origin)]
-      : []),
+    pcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
+    ...(hasAny(meta) ? [pcsCommand(['resource', 'meta', id, ...assignments(meta)], origin)] : []),
   ];
 }
 
 /** Completes a plan: its commands, and the id that its scripts share. */
 export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
-  const commands = layOutCommands(body, pcs).map(({ part, words, why, from }) => ({
-    step: steps[part],
+  const commands = layOutCommands(body, pcs).map(({ step, words, why, from }) => ({
+    step,
     argv: argvOf(words),
     why,
     from,
@@ -191,8 +167,8 @@ export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
 type Reason = Pick<Origin, 'why' | 'from'>;
 type Values = Readonly<Record<string, string>>;
 
-function pcsCommand(part: CommandPart, words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
-  return { part, words: ['pcs', ...words], why, from };
+function pcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
+  return { step: 'configure', words: ['pcs', ...words], why, from };
 }
 
 function hasAny(values: Values): boolean {
@@ -229,20 +205,21 @@ function clusterCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCo
   const timers = assignments(linkTimers(cluster.tokenMs, links));
   const ofEachLink = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
   const transport = ['transport', 'knet', ...ofEachLink.flat()];
+  const totem = ['totem', token, 'token_coefficient=0'];
   return [
-    pcsCommand('auth', ['host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'], {
+    {
+      step: 'cluster',
+      words: ['pcs', 'host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'],
       why: 'pcs asks for the password of hacluster, the account that the nodes know each other by',
       from: [],
-    }),
-    pcsCommand(
-      'setup',
-      [
-        ...['cluster', 'setup', name, ...members(links), ...transport, 'totem', token, 'token_coefficient=0'],
-        // The nodes join it when they boot, as Keepalived started at boot.
-        '--enable',
-      ],
-      { why: timing.why, from: [...named.from, ...timing.from] },
-    ),
+    },
+    {
+      step: 'cluster',
+      // With --enable the nodes join it when they boot, as Keepalived started at boot.
+      words: ['pcs', 'cluster', 'setup', name, ...members(links), ...transport, ...totem, '--enable'],
+      why: timing.why,
+      from: [...named.from, ...timing.from],
+    },
   ];
 }
 
@@ -258,7 +235,7 @@ function createPrimitive(
     ...optional('meta', meta),
     ...(isCloned ? ['clone'] : []),
   ];
-  return pcsCommand('resources', words, origin);
+  return pcsCommand(words, origin);
 }
 
 /** pcs has no words for parameters with a rule. The command comes before the primitive moves into a group. */
@@ -270,13 +247,13 @@ function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} on one node: pcs has no command for it`;
     const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
-    return { part: 'resources', words, why, from: origin.from };
+    return { step: 'configure', words, why, from: origin.from };
   });
 }
 
 function locationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
   const location = (resource: string, words: readonly CommandWord[], origin: Reason) =>
-    pcsCommand('constraints', ['constraint', 'location', resource, ...words], origin);
+    pcsCommand(['constraint', 'location', resource, ...words], origin);
   // All nodes of a resource on one line, which then reads like the priorities side by side.
   const preferences = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'prefers'),

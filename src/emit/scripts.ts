@@ -74,10 +74,9 @@ export function requiredBy(agents: readonly string[]): string[][] {
 
 /** What the places of groups depend on: attributes that agents set, and services that run on several nodes. */
 export function watchedBy(plan: Plan): string[][] {
-  const { primitives, clones } = contentsOf(plan);
-  const setting = new Map(primitives.map((primitive) => [primitive.attributes['name'], primitive]));
+  const { setting, clones } = contentsOf(plan);
   const attributes = plan.constraints.flatMap((rule) => {
-    const agent = 'attribute' in rule ? setting.get(rule.attribute) : undefined;
+    const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
     return [{ name: rule.attribute, agent: agent.id, bad: badValue(rule), by: rule.resource, isNeeded }];
@@ -89,9 +88,10 @@ export function watchedBy(plan: Plan): string[][] {
       : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
   });
   const grouped = groupedBy([...attributes, ...services], ({ name }) => name);
-  return [...grouped].map(([name, all]) => {
+  return [...grouped.values()].map((all) => {
+    const [{ name, agent, bad }] = all;
     const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
-    return ['watches', name, all[0]?.agent ?? '', all[0]?.bad ?? '', ...new Set(needing)];
+    return ['watches', name, agent, bad, ...new Set(needing)];
   });
 }
 
@@ -103,6 +103,17 @@ function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string 
   return compared === '0' ? '1' : '0';
 }
 
+/** Groups that a node takes back only some time after it has returned, with the longest delay of their nodes. */
+function returnDelays(plan: Plan): string[][] {
+  return plan.constraints.flatMap((rule) => {
+    const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
+    const delays = agents.flatMap(({ agent, attributes }) =>
+      agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
+    );
+    return delays.length > 0 ? [['returns_after', rule.resource, `${Math.max(...delays)}`]] : [];
+  });
+}
+
 const width = 112;
 
 /** The first page of the scripts: all that is particular to a plan, as the templates lay it out. */
@@ -110,7 +121,7 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const word = nodeWords(nodes);
   const commands = layOutCommands(plan, pcs);
-  const ofPart = (...names: readonly string[]) => commands.filter(({ part }) => names.includes(part));
+  const needs = needsOf(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
@@ -124,10 +135,10 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The line of versions whose syntax the commands have; null if all lines take them. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: viewOf(ofPart('auth', 'setup')),
-    planCommands: viewOf(ofPart('properties', 'resources', 'constraints', 'alerts')),
-    needs: needsOf(plan).map((words) => breakCommand(words)),
-    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needsOf(plan).flat()]),
+    clusterCommands: viewOf(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: viewOf(commands.filter(({ step }) => step === 'configure')),
+    needs: needs.map(breakCommand),
+    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** Files for the nodes: those of the plan, and agents, which are the same for all plans. */
     files: files
       .filter((file) => !isAgent(file))
@@ -187,12 +198,13 @@ function decisionsOf(plan: Plan): string[] {
 /** What the scripts must know of the nodes besides the commands, as calls of functions that templates/scripts/plan.sh has. */
 function needsOf(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
-  const { leaving, primitives, returnDelays } = contentsOf(plan);
+  const { addresses, primitives } = contentsOf(plan);
   const word = nodeWords(nodes);
   const alike = release && releasesAlike(release);
   const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
+  const files = [...wanted.values()].flat();
   const unitsMadeBy = (rule: string) =>
     primitives.flatMap(({ agent, origin }) =>
       origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
@@ -202,19 +214,17 @@ function needsOf(plan: Plan): CommandWord[][] {
     ...(release && alike
       ? [['read_as', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
       : []),
-    ...[...wanted.values()].flatMap((some) =>
-      some.map(({ node, user = '', group = '', access, path }) => [
-        ...['needs_file', 'on', word(node), 'to', access, path],
-        ...(user === '' && group === '' ? [] : ['as', user]),
-        ...(group === '' ? [] : [group]),
-      ]),
-    ),
+    ...files.map(({ node, user = '', group = '', access, path }) => [
+      ...['needs_file', 'on', word(node), 'to', access, path],
+      ...(user === '' && group === '' ? [] : ['as', user]),
+      ...(group === '' ? [] : [group]),
+    ]),
     ...requiredBy(primitives.map(({ agent }) => agent)),
     ...watchedBy(plan),
-    ...returnDelays.map(({ group, seconds }) => ['returns_after', group, seconds]),
+    ...returnDelays(plan),
     ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
     ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
-    ...leaving.map(({ resource, kind }) => ['leaves', resource, kind]),
+    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves', resource, leaves]] : [])),
     ...(balancers.length > 0
       ? [['balances', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
       : []),
@@ -294,12 +304,13 @@ const parts: readonly Part[] = [
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
   { name: 'followed', in: changing, when: ({ followed = [] }) => followed.length > 0 },
-  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).mounts.length > 0 },
+  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).hasMounts },
   { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },
   {
     name: 'virtual-interfaces',
     in: ['migrate.sh'],
-    when: (plan) => contentsOf(plan).leaving.length > 0 || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
+    when: (plan) =>
+      contentsOf(plan).addresses.some(({ leaves }) => leaves) || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
   },
   { name: 'balancers', in: running, when: ({ balancers: some = [] }) => some.length > 0 },
   {
@@ -325,14 +336,13 @@ export function emitScripts(
       ...(installed.length > 0 ? [installing(installed)] : []),
       'collect_node_functions\nmain "$@"\n',
     ].join('\n');
-    const titles = [...own.map((part) => part.name), ...installed.map(({ path }) => `agent ${nameIn(path)}`)];
+    const titles = [
+      ...own.map((part) => part.name),
+      ...installed.map(({ path }) => `agent ${path.split('/').at(-1)}`),
+    ];
     const view = { ...page, version, parts: wrapText(titles.join(', '), 112), sum: sumOf(fixed) };
     return { name, text: renderTemplate(name, view) + fixed, executable: true };
   });
-}
-
-function nameIn(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 /** The function that installs the agents, each as it is. */

@@ -9,7 +9,7 @@ import {
   type Settled,
   settle,
 } from '../keepalived/election.ts';
-import { servicesOf } from '../plan/contents.ts';
+import { contentsOf, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
 import { choicesOf, possibleEvents, type Scenario } from './scenarios.ts';
@@ -59,19 +59,18 @@ export function placementsIn(output: string, plan: Plan): Map<string, Placement>
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
   const places = runningIn(output.slice(heading));
-  const { resources, nodes } = plan;
+  const names = plan.nodes.map(({ name }) => name);
   const services = new Set(servicesOf(plan).map(({ id }) => id));
   return new Map(
-    resources.flatMap((resource) => {
-      if (resource.kind !== 'group') return [];
-      const missing = resource.members.filter((member) => services.has(member) && !places.has(member));
-      const perMember = resource.members
+    contentsOf(plan).groups.map(({ id, members }) => {
+      const missing = members.filter((member) => services.has(member) && !places.has(member));
+      const perMember = members
         .filter((member) => !missing.includes(member))
         .map((member) => places.get(member) ?? []);
-      const found = nodes.map(({ name }) => name).filter((name) => perMember.some((on) => on.includes(name)));
+      const found = names.filter((name) => perMember.some((on) => on.includes(name)));
       const whole = found.length === 0 || perMember.every((on) => on.length === 1 && on[0] === found[0]);
       const lacksService = found.length > 0 && missing.length > 0;
-      return [[resource.id, { nodes: found.sort(), whole, lacksService }] as const];
+      return [id, { nodes: found.sort(), whole, lacksService }];
     }),
   );
 }
@@ -142,8 +141,7 @@ export class GroupHistory {
   /** The nodes on which Keepalived might have the addresses under these conditions, as far as this history shows. */
   expected(conditions: Conditions): readonly (readonly string[])[] {
     const election = explained(this.group, this.explanation);
-    const possible = follow(this.belief, election, conditions, this.seen.at(-1)?.conditions);
-    return distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+    return nodesIn(election, follow(this.belief, election, conditions, this.seen.at(-1)?.conditions));
   }
 
   /**
@@ -158,7 +156,7 @@ export class GroupHistory {
     if (possible.length === 0) this.continues = false;
     else if (agreeing.length > 0) this.belief = agreeing;
     else {
-      const expected = distinct(possible.map(({ masters }) => activeNodesIn(election, masters)));
+      const expected = nodesIn(election, possible);
       const announcedBy = this.explain();
       if (!announcedBy) this.continues = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
@@ -243,7 +241,9 @@ function waits(
   return possible.some(({ masters }) => agrees(election, masters, early, explanation));
 }
 
-function distinct<T>(lists: readonly (readonly T[])[]): (readonly T[])[] {
+/** The nodes that have the addresses, for each different result. */
+function nodesIn(election: ElectionGroup, possible: readonly Standing[]): (readonly string[])[] {
+  const lists = possible.map(({ masters }) => activeNodesIn(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
 
