@@ -1,13 +1,13 @@
 import { dirname, resolve } from 'node:path';
-import { moduleText } from './module-text.mjs';
+import { templateModule, textModule } from './precompile.mjs';
 
 /** Lets the bundle import templates, and any file's text as `FILE?raw`, as Vite spells it. */
 export function templatesForEsbuild() {
   return {
     name: 'kp2pcm-templates',
     setup(build) {
-      build.onLoad({ filter: /\.(?:hbs|sh)$/, namespace: 'file' }, ({ path }) => ({
-        contents: moduleText(path, false),
+      build.onLoad({ filter: /\.hbs$/, namespace: 'file' }, ({ path }) => ({
+        contents: templateModule(path),
         loader: 'js',
         resolveDir: dirname(path),
       }));
@@ -16,7 +16,7 @@ export function templatesForEsbuild() {
         namespace: 'raw-text',
       }));
       build.onLoad({ filter: /.*/, namespace: 'raw-text' }, ({ path }) => ({
-        contents: moduleText(path, true),
+        contents: textModule(path),
         loader: 'js',
       }));
     },

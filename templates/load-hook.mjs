@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url';
-import { moduleText } from './module-text.mjs';
+import { templateModule, textModule } from './precompile.mjs';
 
 /** Node's module hook for templates and `?raw`; see register.mjs. */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
-  const raw = search === '?raw';
-  if (!raw && !/\.(?:hbs|sh)$/.test(pathname)) return nextLoad(url, context);
-  return { format: 'module', source: moduleText(fileURLToPath(url), raw), shortCircuit: true };
+  const moduleOf = search === '?raw' ? textModule : pathname.endsWith('.hbs') && templateModule;
+  if (!moduleOf) return nextLoad(url, context);
+  return { format: 'module', source: moduleOf(fileURLToPath(url)), shortCircuit: true };
 }

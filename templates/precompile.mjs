@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import Handlebars from 'handlebars';
 
 /** The only helpers that templates may call besides Handlebars' own blocks; src/emit/render.ts defines them. */
@@ -16,46 +18,32 @@ const options = {
   knownHelpersOnly: true,
 };
 
+/** The ES module that stands for `FILE?raw`: the text of the file as it is. */
+export function textModule(path) {
+  return `export default ${JSON.stringify(readFileSync(path, 'utf8'))};\n`;
+}
+
 /**
- * Turns a template into the text of an ES module whose default export is `{ main, partials }`: Handlebars' runtime
- * form of the template, and the modules of the partials that it includes, by name. `{{> name.sh}}` is a file of shell
- * functions, which is taken as it is: nothing in it is a template's.
- *
- * @param {string} source the template
- * @param {string} name its path under templates/, for messages: `migrate.sh.hbs`, `partials/head.hbs`
- * @returns {string}
+ * The ES module that stands for a template. Its default export is `{ main, partials }`: Handlebars' runtime form of the
+ * template, and the modules of the partials that it includes, by name.
  */
-export function precompileTemplate(source, name) {
-  const ast = name.endsWith('.sh') ? textOnly(source) : Handlebars.parse(source, { srcName: name });
+export function templateModule(path) {
+  const ast = Handlebars.parse(readFileSync(path, 'utf8'), { srcName: basename(path) });
   const partials = partialNames(ast);
-  const folder = name.startsWith('partials/') ? './' : './partials/';
-  const fileOf = (partial) => (partial.endsWith('.sh') ? partial : `${partial}.hbs`);
-  const imports = partials.map((partial, i) => `import p${i} from '${folder}${fileOf(partial)}';\n`).join('');
+  const folder = basename(dirname(path)) === 'partials' ? './' : './partials/';
+  const imports = partials.map((partial, i) => `import p${i} from '${folder}${partial}.hbs';\n`).join('');
   const entries = partials.map((partial, i) => `${JSON.stringify(partial)}: p${i}`).join(', ');
-  const main = Handlebars.precompile(ast, { ...options, srcName: undefined });
+  const main = Handlebars.precompile(ast, { ...options });
   return `${imports}export default { main: ${main}, partials: { ${entries} } };\n`;
 }
 
-function textOnly(source) {
-  const text = { type: 'ContentStatement', original: source, value: source };
-  return { type: 'Program', body: [text], strip: {} };
-}
-
-/** The names in `{{> name}}` and `{{#> name}}`, sorted, each once. */
+/** The names in `{{> name}}`, sorted, each once. */
 function partialNames(ast) {
   const names = new Set();
   const visitor = new Handlebars.Visitor();
-  const note = (statement) => {
-    if (statement.name.type !== 'PathExpression') throw new Error('a partial is included by a computed name');
-    names.add(statement.name.original);
-  };
-  visitor.PartialStatement = function (statement) {
-    note(statement);
-    Handlebars.Visitor.prototype.PartialStatement.call(this, statement);
-  };
-  visitor.PartialBlockStatement = function (statement) {
-    note(statement);
-    Handlebars.Visitor.prototype.PartialBlockStatement.call(this, statement);
+  visitor.PartialStatement = ({ name }) => {
+    if (name.type !== 'PathExpression') throw new Error('a partial is included by a computed name');
+    names.add(name.original);
   };
   visitor.accept(ast);
   return [...names].sort();

@@ -1,12 +1,10 @@
-import { moduleText } from './module-text.mjs';
+import { templateModule } from './precompile.mjs';
 
 /** Lets tests import templates. Vite itself knows `?raw`. */
 export function templatesForVite() {
   return {
     name: 'kp2pcm-templates',
     enforce: 'pre',
-    load(id) {
-      return /\.(?:hbs|sh)$/.test(id) ? moduleText(id, false) : undefined;
-    },
+    load: (id) => (id.endsWith('.hbs') ? templateModule(id) : undefined),
   };
 }
