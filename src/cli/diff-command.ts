@@ -5,6 +5,7 @@ import { useFindings } from '../diagnostics/catalogue.ts';
 import { type Compared, compareBundles } from '../diff/compare-bundles.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { renderJson, renderMarkdown, renderText } from '../diff/render.ts';
+import { emitArtefacts } from '../emit/artefacts.ts';
 import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import { addressFormsOf } from '../plan/contents.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
@@ -133,7 +134,7 @@ async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Co
   const translated = await translateFiles(request);
   if (!('exitCode' in translated)) {
     const { plan } = translated;
-    return { plan, artefacts: request.core.emitArtefacts(plan, undefined, request.options.pcs) };
+    return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs) };
   }
   // Again under its own name, so that the messages point at the file that has the errors.
   const { aliases, ...own } = request;

@@ -12,8 +12,6 @@ import { examples, type Presentation, parseArguments, severities } from './parse
 import {
   type CliIo,
   type CommandResult,
-  type Core,
-  core,
   exitCodes,
   type Session,
   type TextSink,
@@ -36,11 +34,9 @@ const commands = {
  * Runs one command line.
  *
  * @param argv the arguments without the program's name
- * @param io the outside world
- * @param pure the translation itself; tests of the command line replace it
  * @returns the exit code; nothing is thrown
  */
-export async function runCli(argv: readonly string[], io: CliIo, pure: Core = core): Promise<number> {
+export async function runCli(argv: readonly string[], io: CliIo): Promise<number> {
   try {
     const parsed = parseArguments(argv);
     if (parsed.kind === 'show') {
@@ -55,14 +51,10 @@ export async function runCli(argv: readonly string[], io: CliIo, pure: Core = co
     let content: ReturnType<Session['standardInput']> | undefined;
     const result =
       parsed.kind === 'wrong'
-        ? wrongUse(useFindings.wrongUse, {
-            summary: parsed.problem,
-            help: parsed.help,
-          })
+        ? wrongUse(useFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
         : await commands[parsed.invocation.command]({
             ...parsed.invocation,
             io,
-            core: pure,
             colours: coloursFor(io.stdout, io, presentation),
             standardInput() {
               content ??= readStandardInput(io.stdin);

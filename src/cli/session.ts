@@ -1,9 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import type { Colours } from '../diagnostics/render-human.ts';
-import { emitArtefacts } from '../emit/artefacts.ts';
-import { emitTarget } from '../emit/target.ts';
-import { describeNodes, translate } from '../translate.ts';
 import type { ShownSource } from '../translation.ts';
 import type { Invocation } from './parse-arguments.ts';
 
@@ -25,14 +22,9 @@ export interface CliIo {
   readonly page?: () => string | undefined;
 }
 
-/** The pure part of the program, as the command line uses it. */
-export const core = { translate, describeNodes, emitArtefacts, emitTarget };
-export type Core = typeof core;
-
 /** What every command works with: its arguments and options, and the outside world. */
 export interface Session extends Pick<Invocation, 'words' | 'options'> {
   readonly io: CliIo;
-  readonly core: Core;
   /** For stdout. */
   readonly colours: Colours;
   /** The content of standard input, which is read only once. */

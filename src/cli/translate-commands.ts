@@ -3,13 +3,15 @@ import { doubtfulIncludes } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { type ComparedArtefact, comparePlans } from '../diff/compare-plans.ts';
+import { emitArtefacts } from '../emit/artefacts.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { countFates, fatesInWords, groupFates } from '../emit/report-fates.ts';
 import { checksumOf } from '../emit/scripts.ts';
+import { emitTarget } from '../emit/target.ts';
 import { isNotAsWritten } from '../keepalived/not-as-written.ts';
 import { addressFormsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { initCompanion } from '../translate.ts';
+import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import { compare, loadBundle, readBundle } from './diff-command.ts';
 import { ifReadable } from './if-readable.ts';
@@ -36,7 +38,7 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
   if ('exitCode' in session) return session;
   if (emit === 'config')
     return withInput(session, (input) => {
-      const { document, ...said } = session.core.describeNodes(input);
+      const { document, ...said } = describeNodes(input);
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
   const former = directory === undefined ? undefined : formsIn(directory);
@@ -122,22 +124,22 @@ function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /** One generated file, or the plan in another format, on stdout. */
-function print(plan: Plan, { options: { emit = 'migrate.sh', pcs }, core }: Session): CommandResult {
+function print(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): CommandResult {
   const target = targetNames.find((name) => name === emit);
   if (target) {
-    const { value, diagnostics } = core.emitTarget(plan, target, pcs);
+    const { value, diagnostics } = emitTarget(plan, target, pcs);
     return { ...printed(value), diagnostics };
   }
   const wanted = artefactNames.filter((name) => name === emit);
-  return printed(core.emitArtefacts(plan, wanted, pcs)[0]?.text);
+  return printed(emitArtefacts(plan, wanted, pcs)[0]?.text);
 }
 
 /** `-o DIR`: all generated files, or none. */
 async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<CommandResult> {
-  const { options, core, io } = session;
+  const { options, io } = session;
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
-  const artefacts = core.emitArtefacts(plan, undefined, pcs);
+  const artefacts = emitArtefacts(plan, undefined, pcs);
   const missed = await missedOptions(plan, directory, session);
   const result = writeBundle(directory, artefacts, { overwrite, given: givenArguments(session) });
   switch (result.kind) {
@@ -149,7 +151,7 @@ async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<C
     case 'edited': {
       const { plan: former } = readBundle(directory);
       const names = result.files.map(({ name }) => name);
-      const written = former ? core.emitArtefacts(former, names, pcs) : [];
+      const written = former ? emitArtefacts(former, names, pcs) : [];
       const diagnostics = result.files.map((file) => edited(file, output, written, artefacts));
       return { exitCode: exitCodes.wrongUse, diagnostics };
     }
@@ -206,14 +208,14 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
   const { output = '', pcs } = session.options;
   const committed = loadBundle(output, session);
   if ('exitCode' in committed) return committed;
-  const artefacts = session.core.emitArtefacts(plan, undefined, pcs);
+  const artefacts = emitArtefacts(plan, undefined, pcs);
   if (hasWindowsLineEnds(committed.artefacts, artefacts))
     return {
       exitCode: exitCodes.different,
       diagnostics: [
         report(useFindings.bundleDiffers, {
           summary: `the files in '${output}' have the line ends of Windows, with which no script runs`,
-          detail: 'Git changes them where core.autocrlf is set.',
+          detail: 'Git changes them where autocrlf is set.',
           help: `write "* text eol=lf" to ${join(output, '.gitattributes')}, and the directory again with -o`,
         }),
       ],

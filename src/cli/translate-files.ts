@@ -103,7 +103,7 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { companion: wish, bystander } = request.options;
   const passedOver = wish === undefined ? companionsNotRead(configurations, root, cwd) : [];
   const read = await readCompanionFile(wish, root, cwd);
-  const translation = translateGiven(input, { read, bystander }, request.core.translate);
+  const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
   const diagnostics = [...translation.diagnostics, ...passedOver];
   const pathOf = (file: string) => (file === read?.name ? pathFrom(cwd, read.path) : given.pathOf(file));

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
 
 import { runCli } from '../../src/cli/run.ts';
-import { type CliIo, core } from '../../src/cli/session.ts';
+import type { CliIo } from '../../src/cli/session.ts';
 
 interface CliRun {
   readonly exitCode: number;
@@ -13,12 +13,11 @@ interface CliRun {
 }
 
 interface CliWorld {
-  readonly stdin?: string;
+  /** An error is thrown when it is read. */
+  readonly stdin?: string | Error;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly terminal?: boolean;
-  /** In the place of the translation itself. */
-  readonly core?: Partial<typeof core>;
 }
 
 /** Runs kp2pcm in this process, as a shell would have started it. */
@@ -31,6 +30,7 @@ async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: st
     isTTY: world.terminal ?? false,
   });
   async function* input() {
+    if (world.stdin instanceof Error) throw world.stdin;
     yield Buffer.from(world.stdin ?? '');
   }
   const io: CliIo = {
@@ -40,7 +40,7 @@ async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: st
     cwd: world.cwd,
     env: world.env ?? {},
   };
-  const exitCode = await runCli(argv, io, { ...core, ...world.core });
+  const exitCode = await runCli(argv, io);
   return { exitCode, ...written };
 }
 

@@ -1,7 +1,5 @@
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { report } from '../../grammar/source/diagnostic.ts';
-import { pacemakerFindings } from '../../src/mapping/findings.ts';
 import { artefactNames } from '../../src/translation.ts';
 import { configuration, useWorkplace } from './cli-run.ts';
 
@@ -118,11 +116,10 @@ describe('inputs', () => {
 
 describe('what the asked form cannot hold', () => {
   test('is refused with exit code 3, and nothing is on stdout', async () => {
-    write(pair);
-    const refusal = report(pacemakerFindings.targetCannotHold, { summary: 'configure.crm cannot hold it' });
-    const core = { emitTarget: () => ({ value: undefined, diagnostics: [refusal] }) };
-    const run = await kp2pcm(['--emit', 'crmsh', 'lb1.conf', 'lb2.conf'], { core });
-    expect(run.stderr).toContain('error[KP320]: configure.crm cannot hold it');
+    const service = '{ follows: VI_1, agent: "ocf:heartbeat:Dummy", parameters: { fake: "a\\\\" } }';
+    write({ ...pair, 'kp2pcm.yaml': `services:\n  web: ${service}\n` });
+    const run = await kp2pcm(['--emit', 'crmsh', 'lb1.conf', 'lb2.conf']);
+    expect(run.stderr).toContain('error[KP320]: configure.crm cannot hold fake of web');
     expect(run.stdout).toBe('');
     expect(run.exitCode).toBe(3);
   });
@@ -260,23 +257,17 @@ describe('--strict', () => {
 });
 
 describe('a bug is exit code 70', () => {
-  const broken = {
-    translate: () => {
-      throw new Error('the \x1b[31mimpossible happened');
-    },
-  };
+  const broken = new Error('the \x1b[31mimpossible happened');
 
   test('it is called one, without a stack trace', async () => {
-    write(pair);
-    const { exitCode, stdout, stderr } = await kp2pcm(['lb1.conf'], { core: broken });
+    const { exitCode, stdout, stderr } = await kp2pcm(['-'], { stdin: broken });
     expect(exitCode).toBe(70);
     expect(stdout).toBe('');
     expect(stderr).toMatch(/^this is a bug in kp2pcm .*: the <U\+001B>\[31mimpossible happened\n$/);
   });
 
   test('KP2PCM_DEBUG shows the stack trace', async () => {
-    write(pair);
-    const { stderr } = await kp2pcm(['lb1.conf'], { core: broken, env: { KP2PCM_DEBUG: '1' } });
+    const { stderr } = await kp2pcm(['-'], { stdin: broken, env: { KP2PCM_DEBUG: '1' } });
     expect(stderr).toContain('run.test.ts');
   });
 });
