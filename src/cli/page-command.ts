@@ -3,7 +3,7 @@ import { useFindings } from '../diagnostics/catalogue.ts';
 import type { GivenPage } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
-import { givenInput, translateFiles } from './translate-files.ts';
+import { translateFiles } from './translate-files.ts';
 import { passing } from './write-bundle.ts';
 
 /** `kp2pcm page [FILES…]`: the page as one file, with these configurations in it, but without their passwords. */
@@ -15,20 +15,17 @@ export async function runPage(session: Session): Promise<CommandResult> {
       help: 'install kp2pcm again, or run `npm run build:page` in a clone',
     });
   if (session.words.length === 0) return printed(page);
-  const given = await givenInput(session);
-  if ('exitCode' in given) return given;
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
-  const { sources, diagnostics, pathOf } = translated;
-  const cut = sources.find(({ name }) => hasLongLine(given.input.files, name));
+  const { input, sources, diagnostics, pathOf } = translated;
+  const cut = sources.find(({ name }) => hasLongLine(input.files, name));
   if (cut)
     return wrongUse(useFindings.noPage, {
       summary: `${cut.name} has a line of more than ${shownCharacters} characters`,
       help: 'break the line, or open the file in the page',
     });
-  const { nodes } = given.input;
   const files = sources.map(({ name, lines }): GivenPage['files'][number] => {
-    const names = nodes.filter(({ path, named }) => path === name && named).map((node) => node.name);
+    const names = input.nodes.filter(({ path, named }) => path === name && named).map((node) => node.name);
     return {
       path: name,
       content: { kind: 'text', text: lines.join('\n'), encoding: 'utf-8' },

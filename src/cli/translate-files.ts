@@ -21,6 +21,8 @@ export interface TranslationRequest extends Session {
 
 /** A translation of files. */
 export interface TranslatedFiles extends Required<Translation> {
+  /** Its files have been read: a pipe gives its text only once. */
+  readonly input: TranslateInput;
   readonly pathOf: (file: string) => string;
 }
 
@@ -108,7 +110,7 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const diagnostics = [...translation.diagnostics, ...passedOver];
   const pathOf = (file: string) => (file === read?.name ? pathFrom(cwd, read.path) : given.pathOf(file));
   return plan
-    ? { plan, elections, diagnostics, sources, pathOf }
+    ? { input, plan, elections, diagnostics, sources, pathOf }
     : { exitCode: exitCodes.notTranslatable, diagnostics, sources, pathOf };
 }
 

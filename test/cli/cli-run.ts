@@ -39,6 +39,7 @@ async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: st
     stdin: input(),
     cwd: world.cwd,
     env: world.env ?? {},
+    page: () => '<script id="given"></script>',
   };
   const exitCode = await runCli(argv, io);
   return { exitCode, ...written };
