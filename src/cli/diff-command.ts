@@ -38,8 +38,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const aliases = aliasesOf(nodesOf(before), nodesOf(after));
   const first = await loadSide(before, { ...session, words: before.files, onlyName, aliases });
   if ('exitCode' in first) return first;
-  const former = first.plan && { former: addressFormsOf(first.plan) };
-  const second = await loadSide(after, { ...session, words: after.files, onlyName, ...former });
+  const former = first.plan && addressFormsOf(first.plan);
+  const second = await loadSide(after, { ...session, words: after.files, onlyName, former });
   if ('exitCode' in second) return second;
   return compare(first, second, session);
 }
@@ -90,7 +90,7 @@ function diffSide(word: string, cwd: string): DiffSide {
   const status = word === '-' ? undefined : statusOf(path);
   if (!status?.isDirectory()) return { word, files: status ? [word] : word.split(',') };
   const names = namesIn(path);
-  if (!names) return { word, files: [], problem: `'${word}' cannot be read` };
+  if (!names) return { word, files: [], problem: 'cannot be read' };
   if (names.includes('plan.json')) return { word, files: [] };
   // /etc/keepalived itself: its other files are included ones.
   if (configurationIn(path) !== undefined) return { word, files: [path] };
@@ -99,11 +99,7 @@ function diffSide(word: string, cwd: string): DiffSide {
     /^[^.=][^=]*\.conf$/.test(name) && statusOf(join(path, name))?.isFile();
   const found = directories.length > 0 ? directories : names.filter(isConfiguration);
   if (found.length === 0)
-    return {
-      word,
-      files: [],
-      problem: `'${word}' contains neither files written with -o nor a configuration`,
-    };
+    return { word, files: [], problem: 'contains neither files written with -o nor a configuration' };
   const nodeOf = (name: string) => (directories.length > 0 ? name : name.replace(/\.conf$/, ''));
   return { word, files: found.map((name) => `${nodeOf(name)}=${join(path, name)}`) };
 }
@@ -124,7 +120,7 @@ function aliasesOf(before: readonly NodeInput[], after: readonly NodeInput[]): M
 
 async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Compared | CommandResult> {
   const { word, files, problem } = side;
-  if (problem !== undefined) return wrongUse(useFindings.notComparable, { summary: problem });
+  if (problem !== undefined) return wrongUse(useFindings.notComparable, { summary: `'${word}' ${problem}` });
   if (files.length === 0) {
     const bundle = loadBundle(word, request);
     if ('exitCode' in bundle || bundle.plan) return bundle;

@@ -37,7 +37,7 @@ export interface InputRequest {
 
 interface Given {
   readonly word: string;
-  readonly name?: string;
+  readonly name: string | undefined;
   /** What to open; undefined for standard input. */
   readonly path?: string;
   /** Absolute path that says something about the file: a pipe of the shell has none. */
@@ -52,7 +52,7 @@ export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/
 /** Finds the nodes, their names and the common directory of the files, without reading a file. */
 export function resolveInputs(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
-  const given = words.map((word) => splitWord(word, cwd));
+  const given = words.map((word) => givenBy(word, cwd));
   const places = given.flatMap(({ place }) => place ?? []);
   const root = places.length === 0 ? cwd : commonDirectory(places);
   const directories =
@@ -75,13 +75,11 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
       }),
     ),
     ...checkNames(nodes),
-    ...given
-      .filter(({ path }) => path === undefined)
-      .slice(1, 2)
-      .map(() =>
-        report(useFindings.standardInputTwice, { summary: "standard input ('-') is given more than once" }),
-      ),
   ];
+  if (given.filter(({ path }) => path === undefined).length > 1) {
+    const summary = "standard input ('-') is given more than once";
+    diagnostics.push(report(useFindings.standardInputTwice, { summary }));
+  }
   const files = new Map(given.map((file) => [inTree(file), file.path]));
   return { value: { nodes, root, directories, files }, diagnostics };
 }
@@ -90,17 +88,19 @@ function toldName({ name, place = '' }: Given): string | undefined {
   return name ?? nodeNameOfFile(place) ?? nodeNameOfDirectory(place);
 }
 
-function splitWord(word: string, cwd: string): Given {
-  const equals = word.indexOf('=');
-  // `./a=b.conf` is a path: a node's name holds no slash.
-  const name = equals > 0 && !word.slice(0, equals).includes('/') ? word.slice(0, equals) : undefined;
-  const file = name === undefined ? word : word.slice(equals + 1);
-  const given = { word, ...(name !== undefined && { name }) };
-  if (file === '-') return given;
+/** The parts of `NAME=FILE` or `FILE`. `./a=b.conf` is a path: a node's name holds no slash. */
+export function splitWord(word: string): { readonly name: string | undefined; readonly file: string } {
+  const [, name, file = ''] = /^(?:([^=/]+)=)?(.*)$/s.exec(word) ?? [];
+  return { name, file };
+}
+
+function givenBy(word: string, cwd: string): Given {
+  const { name, file } = splitWord(word);
+  if (file === '-') return { word, name };
   const inDirectory = configurationIn(resolve(cwd, file));
   const path = (inDirectory ?? resolve(cwd, file)).split(sep).join('/');
-  if (shellPipe.test(path)) return { ...given, path };
-  return { ...given, path, place: path, isDirectory: inDirectory !== undefined };
+  if (shellPipe.test(path)) return { word, name, path };
+  return { word, name, path, place: path, isDirectory: inDirectory !== undefined };
 }
 
 /** The main file in the copy of a node's tree, of its /etc/keepalived, or of that in a directory. */

@@ -18,12 +18,10 @@ import { ifReadable } from './if-readable.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
 import {
-  alteredFiles,
   changedLines,
   type EditedFile,
   givenArguments,
-  leftOut,
-  optionsLeftOut,
+  missedOptions,
   reasonsOfDifference,
   remembered,
   writeBundle,
@@ -42,10 +40,8 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
   const former = directory === undefined ? undefined : formsIn(directory);
-  const result = await withPlan(
-    { ...session, ...(former && { former }) },
-    directory === undefined ? print : check ? compareBundle : replaceBundle,
-  );
+  const finish = directory === undefined ? print : check ? compareBundle : replaceBundle;
+  const result = await withPlan({ ...session, former }, finish);
   // Programs get all, and so does whoever has asked that a message decide the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
@@ -166,22 +162,6 @@ async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<C
   }
 }
 
-/** Says which options the directory was written with before, if the cluster is another one without them. */
-async function missedOptions(
-  plan: Plan,
-  directory: string,
-  session: TranslationRequest,
-): Promise<Diagnostic[]> {
-  const { options } = session;
-  const said: Diagnostic[] = [];
-  for (const option of optionsLeftOut(directory, session)) {
-    const former = await translateFiles({ ...session, options: { ...options, ...option.option } });
-    if (!('exitCode' in former) && comparePlans(former.plan, plan).length > 0)
-      said.push(leftOut(option, options.output ?? ''));
-  }
-  return said;
-}
-
 function copyKept(copy: string): Diagnostic {
   const summary = `${copy} is a copy of the former file, which may have been edited`;
   return report(useFindings.copyKept, { summary, help: 'copy your changes from it, and delete it' });
@@ -227,16 +207,9 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
   const isOnlyMode = artefacts.every(({ name, text }) =>
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
-  const isKnown = committed.artefacts.length > 0 && !isOnlyMode;
-  return {
-    ...result,
-    ...(isKnown && {
-      diagnostics: reasonsOfDifference(directory, output, {
-        altered: alteredFiles(directory),
-        isOther: committed.plan !== undefined && comparePlans(committed.plan, plan).length > 0,
-      }),
-    }),
-  };
+  if (committed.artefacts.length === 0 || isOnlyMode) return result;
+  const hasOtherPlan = committed.plan !== undefined && comparePlans(committed.plan, plan).length > 0;
+  return { ...result, diagnostics: reasonsOfDifference(directory, output, hasOtherPlan) };
 }
 
 /** Whether nothing else is different. */

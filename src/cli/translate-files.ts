@@ -16,11 +16,10 @@ export interface TranslationRequest extends Session {
   /** Other names for the given files, by their path in the tree: for a comparison, where both sides should look the same. */
   readonly aliases?: ReadonlyMap<string, string>;
   /** See `TranslateOptions`. */
-  readonly former?: ReadonlyMap<string, AddressForm>;
+  readonly former?: ReadonlyMap<string, AddressForm> | undefined;
 }
 
-/** A translation of files. */
-export interface TranslatedFiles extends Required<Translation> {
+interface TranslatedFiles extends Required<Translation> {
   /** Its files have been read: a pipe gives its text only once. */
   readonly input: TranslateInput;
   readonly pathOf: (file: string) => string;

@@ -19,16 +19,18 @@ import {
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
+import { comparePlans } from '../diff/compare-plans.ts';
 import { checksumOf, checksumsFile, checksumsName } from '../emit/scripts.ts';
-import { planFormat } from '../plan/plan.ts';
+import { type Plan, planFormat } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import type { Artefact, ArtefactName } from '../translation.ts';
 import { version } from '../version.ts';
 import { damageOf, savedText } from './disk-file-tree.ts';
 import { ifReadable } from './if-readable.ts';
-import { shellPipe } from './inputs.ts';
+import { shellPipe, splitWord } from './inputs.ts';
 import { meaningOf, type Options, parseArguments } from './parse-arguments.ts';
 import { type CommandResult, type Session, wrongUse } from './session.ts';
+import { type TranslationRequest, translateFiles } from './translate-files.ts';
 
 /** Options that say what to do with a translation, not how to translate: a bundle does not remember them. */
 export const passing: ReadonlySet<string> = new Set<keyof Options>([
@@ -45,9 +47,7 @@ export const passing: ReadonlySet<string> = new Set<keyof Options>([
 
 /** The arguments with which the same bundle can be written again; none where the files came through a pipe. */
 export function givenArguments({ words, options, io }: Session): string[] | undefined {
-  const isPassing = words.some(
-    (word) => /^(?:[^=/]+=)?-$/.test(word) || shellPipe.test(word.replace(/^[^=/]+=/, '')),
-  );
+  const isPassing = words.map(splitWord).some(({ file }) => file === '-' || shellPipe.test(file));
   return isPassing ? undefined : argumentsOf(words, options, io.cwd);
 }
 
@@ -58,10 +58,7 @@ function argumentsOf(words: readonly string[], options: Options, cwd: string): s
     if (typeof value === 'boolean') return [value ? `--${flag}` : `--no-${flag}`];
     return [`--${flag}=${name === 'companion' ? fromHere(value, cwd) : value}`];
   });
-  const files = words.map((word) => {
-    const [, name = '', file = ''] = /^([^=/]+=)?(.*)$/s.exec(word) ?? [];
-    return name + fromHere(file, cwd);
-  });
+  const files = words.map(splitWord).map(({ name, file }) => (name ? `${name}=` : '') + fromHere(file, cwd));
   return [...flags, ...(files.some((file) => file.startsWith('-')) ? ['--'] : []), ...files];
 }
 
@@ -75,38 +72,32 @@ function checksumsText(directory: string): string {
 }
 
 /** What the first line of a bundle's kp2pcm.sha256 says; nothing if it has none, as up to 0.1.0. */
-function originOf(directory: string): { readonly version: string; readonly given?: string } | undefined {
-  const [, release, given] = /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(checksumsText(directory)) ?? [];
-  return release === undefined ? undefined : { version: release, ...(given !== undefined && { given }) };
+function originOf(directory: string) {
+  const [, writtenBy, given] = /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(checksumsText(directory)) ?? [];
+  return { writtenBy, given };
 }
 
 /** `--check` without files: the session with the files and options that the bundle was written with. */
 export function remembered(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
-  const help = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
-  const given = originOf(directory)?.given;
+  const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
+  const refuse = (summary: string, help = nameThem) => wrongUse(useFindings.notRemembered, { summary, help });
+  const { given } = originOf(directory);
   if (given === undefined) {
     const damage = damageOf(checksumsText(directory));
     const why =
       damage === undefined ? 'does not say from which files it was written' : `cannot be used: ${damage}`;
-    const summary = `${checksumsName} in '${output}' ${why}`;
-    return wrongUse(useFindings.notRemembered, { summary, help });
+    return refuse(`${checksumsName} in '${output}' ${why}`);
   }
   const found = readArguments(given);
-  if ('problem' in found) {
-    const summary = `the first line of ${checksumsName} in '${output}' cannot be used: ${found.problem}`;
-    return wrongUse(useFindings.notRemembered, { summary, help });
-  }
-  const missing = found.words.find(
-    (word) => !existsSync(resolve(session.io.cwd, word.replace(/^[^=/]+=/, ''))),
-  );
-  if (missing !== undefined) {
-    const summary = `${missing} is not in this directory, and '${output}' was written from it`;
-    return wrongUse(useFindings.notRemembered, {
-      summary,
-      help: 'start kp2pcm in the directory in which it wrote the bundle, or name the files',
-    });
-  }
+  if ('problem' in found)
+    return refuse(`the first line of ${checksumsName} in '${output}' cannot be used: ${found.problem}`);
+  const missing = found.words.find((word) => !existsSync(resolve(session.io.cwd, splitWord(word).file)));
+  if (missing !== undefined)
+    return refuse(
+      `${missing} is not in this directory, and '${output}' was written from it`,
+      'start kp2pcm in the directory in which it wrote the bundle, or name the files',
+    );
   return { ...session, words: found.words, options: { ...found.options, ...session.options } };
 }
 
@@ -124,67 +115,44 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
   return other === undefined ? invocation : { problem: `'--${other}' does not belong there` };
 }
 
-/** The options with which a bundle was written, and that are not given now. */
-export function optionsLeftOut(directory: string, { options, io }: Session): LeftOutOption[] {
-  const found = readArguments(originOf(directory)?.given ?? '');
+/** Says which options the directory was written with before, if the cluster is another one without them. */
+export async function missedOptions(plan: Plan, directory: string, session: TranslationRequest) {
+  const found = readArguments(originOf(directory).given ?? '');
   if ('problem' in found) return [];
-  return Object.entries(found.options)
-    .filter(([name]) => options[name as keyof Options] === undefined)
-    .map(([name, value]) => {
-      const option: Options = { [name]: value };
-      const [flag = ''] = argumentsOf([], option, io.cwd);
-      return { option, flag, meaning: meaningOf(flag.replace(/=.*/s, '')) };
-    });
-}
-
-interface LeftOutOption {
-  readonly option: Options;
-  /** As it is typed: `--vmac=macvlan`. */
-  readonly flag: string;
-  /** Its text in the help. */
-  readonly meaning: string;
-}
-
-export function leftOut({ flag, meaning }: LeftOutOption, output: string): Diagnostic {
-  return report(useFindings.optionLeftOut, {
-    summary: `'${output}' was written with ${flag} before, and now without it`,
-    detail: `No longer set: ${meaning}.`,
-    help: `to keep it, write the directory again with ${quoteText(flag)}`,
-  });
+  const said: Diagnostic[] = [];
+  for (const [name, value] of Object.entries(found.options)) {
+    if (session.options[name as keyof Options] !== undefined) continue;
+    const former = await translateFiles({ ...session, options: { ...session.options, [name]: value } });
+    if ('exitCode' in former || comparePlans(former.plan, plan).length === 0) continue;
+    const [flag = ''] = argumentsOf([], { [name]: value }, session.io.cwd);
+    said.push(
+      report(useFindings.optionLeftOut, {
+        summary: `'${session.options.output}' was written with ${flag} before, and now without it`,
+        detail: `No longer set: ${meaningOf(flag.replace(/=.*/s, ''))}.`,
+        help: `to keep it, write the directory again with ${quoteText(flag)}`,
+      }),
+    );
+  }
+  return said;
 }
 
 /** Why a bundle differs from what would be written now, as far as its checksums and its first line tell. */
-export function reasonsOfDifference(
-  directory: string,
-  output: string,
-  { altered, isOther }: { readonly altered: readonly string[]; readonly isOther: boolean },
-) {
-  const say = (summary: string, help: string) => report(useFindings.bundleDiffers, { summary, help });
-  const writtenBy = originOf(directory)?.version;
-  const again = 'write the directory again with -o, and review the difference';
-  const edited =
-    altered.length === 0
-      ? []
-      : [
-          say(
-            `not as kp2pcm wrote it in '${output}': ${altered.join(', ')}`,
-            'restore the file, or use --overwrite',
-          ),
-        ];
-  const changed =
-    isOther || (writtenBy === version && edited.length === 0)
-      ? [say(`the configuration or an option has changed since '${output}' was written`, again)]
-      : [];
-  if (writtenBy === version) return [...edited, ...changed];
-  const other = writtenBy === undefined ? 'an earlier release of kp2pcm' : `kp2pcm ${writtenBy}`;
-  return [
-    ...edited,
-    ...changed,
-    say(
-      `${other} wrote '${output}', and this is ${version}${isOther ? '' : ': that alone may be the difference'}`,
-      again,
-    ),
-  ];
+export function reasonsOfDifference(directory: string, output: string, hasOtherPlan: boolean): Diagnostic[] {
+  const said: Diagnostic[] = [];
+  const say = (summary: string, help = 'write the directory again with -o, and review the difference') =>
+    said.push(report(useFindings.bundleDiffers, { summary, help }));
+  const { writtenBy } = originOf(directory);
+  const altered = alteredFiles(directory).join(', ');
+  if (altered !== '')
+    say(`not as kp2pcm wrote it in '${output}': ${altered}`, 'restore the file, or use --overwrite');
+  if (hasOtherPlan || (writtenBy === version && altered === ''))
+    say(`the configuration or an option has changed since '${output}' was written`);
+  if (writtenBy !== version) {
+    const other = writtenBy === undefined ? 'an earlier release of kp2pcm' : `kp2pcm ${writtenBy}`;
+    const alone = hasOtherPlan ? '' : ': that alone may be the difference';
+    say(`${other} wrote '${output}', and this is ${version}${alone}`);
+  }
+  return said;
 }
 
 /** The result of writing a bundle; if it was not written, the directory is unchanged. */
@@ -197,24 +165,23 @@ type BundleResult =
 
 type NewFile = Pick<Artefact, 'text' | 'executable'> & { readonly name: string };
 
+interface WriteOptions {
+  readonly overwrite?: boolean | undefined;
+  /** The arguments that kp2pcm.sha256 remembers. */
+  readonly given?: readonly string[] | undefined;
+  /** A test makes it fail. */
+  readonly rename?: typeof renameSync;
+}
+
 /**
  * Writes all generated files into a directory, or none: they are written to a temporary directory next to the targets, and
  * then renamed one by one; a rename is atomic, and if one fails the former files are restored. Other files are not changed,
- * and edited ones only with `overwrite`; a copy of them is kept. `given` are the
- * arguments that kp2pcm.sha256 remembers. `rename` is a parameter so that a test can make it fail.
+ * and edited ones only with `overwrite`; a copy of them is kept.
  */
 export function writeBundle(
   directory: string,
   artefacts: readonly Artefact[],
-  {
-    overwrite = false,
-    given,
-    rename = renameSync,
-  }: {
-    overwrite?: boolean | undefined;
-    given?: readonly string[] | undefined;
-    rename?: typeof renameSync;
-  } = {},
+  { overwrite, given, rename = renameSync }: WriteOptions = {},
 ): BundleResult {
   let created: string | undefined;
   let staging: string | undefined;
@@ -261,17 +228,18 @@ function foreignFile(directory: string, artefacts: readonly Artefact[]): string 
   const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
   const own = format === planFormat.replace(/\d+$/, '');
   return artefacts.find(({ name }) => {
-    const stats = lstatSync(join(directory, name), { throwIfNoEntry: false });
+    const stats = entryAt(join(directory, name));
     return stats !== undefined && !(own && (stats.isFile() || stats.isSymbolicLink()));
   })?.name;
 }
 
+/** Also a link that leads nowhere. */
+const entryAt = (path: string) => lstatSync(path, { throwIfNoEntry: false });
+
 /** `migrate.sh.old`, or with a number if that is taken. */
 function freeName(directory: string, name: string): string {
-  const isTaken = (candidate: string) =>
-    lstatSync(join(directory, candidate), { throwIfNoEntry: false }) !== undefined;
   let candidate = `${name}.old`;
-  for (let number = 2; isTaken(candidate); number++) candidate = `${name}.old${number}`;
+  for (let number = 2; entryAt(join(directory, candidate)); number++) candidate = `${name}.old${number}`;
   return candidate;
 }
 
@@ -329,7 +297,7 @@ function reasonOf(error: unknown): string {
 
 /** A second name for the former file, so that there is no moment without one. */
 function keepFormer(target: string, keep: string): boolean {
-  if (lstatSync(target, { throwIfNoEntry: false }) === undefined) return false;
+  if (!entryAt(target)) return false;
   try {
     linkSync(target, keep);
   } catch {
@@ -374,7 +342,7 @@ export function alteredFiles(directory: string): string[] {
 function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedFile[] {
   const checksums = checksumsIn(directory);
   return artefacts.flatMap(({ name, text: next }): EditedFile[] => {
-    if (lstatSync(join(directory, name), { throwIfNoEntry: false }) === undefined) return [];
+    if (!entryAt(join(directory, name))) return [];
     const text = textOf(join(directory, name));
     const checksum = checksums.get(name);
     if (text === next || checksumOf(text) === checksum) return [];
