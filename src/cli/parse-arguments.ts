@@ -51,12 +51,8 @@ export const emitted = {
 } as const;
 
 /** Options by their flags: what they mean, and the words that they take, or what reads their value. */
-type OptionRows = Readonly<
-  Record<
-    string,
-    string | readonly [string, readonly string[] | ((word: string, before?: unknown) => unknown)]
-  >
->;
+type OptionRows = Readonly<Record<string, string | readonly [string, readonly string[] | ValueReader]>>;
+type ValueReader = (word: string, before?: unknown) => unknown;
 
 const output: OptionRows = {
   '-o, --output <dir>': 'write all files to this directory',
@@ -168,9 +164,7 @@ export const commandForms = {
   },
   explain: {
     does: 'explain a message or a keyword; without one, list all messages',
-    takes: {
-      '[word]': 'a message (KP101) or a keyword (priority, vrrp_script/weight)',
-    },
+    takes: { '[word]': 'a message (KP101) or a keyword (priority, vrrp_script/weight)' },
     options: { 'Options:': messages },
   },
 } as const satisfies Record<
@@ -178,11 +172,21 @@ export const commandForms = {
   { does: string; takes: Readonly<Record<string, string>>; options: Readonly<Record<string, OptionRows>> }
 >;
 
+export const commandNames = Object.keys(commandForms) as Invocation['command'][];
+
+/** The options of a command, in the order of the help. */
+export function optionsOf(command: Invocation['command']) {
+  return Object.entries<OptionRows>(commandForms[command].options).flatMap(([heading, rows]) =>
+    Object.entries(rows).map(([flags, row]) => {
+      const [meaning, takes] = typeof row === 'string' ? [row] : row;
+      return { heading, flags, meaning, takes };
+    }),
+  );
+}
+
 /** What the help says of an option of the translation, by its long flag. */
 export function meaningOf(flag: string): string {
-  const rows: OptionRows = Object.assign({}, ...Object.values(commandForms.translate.options));
-  const row = Object.entries(rows).find(([flags]) => flags.split(' ')[0] === flag)?.[1] ?? '';
-  return typeof row === 'string' ? row : row[0];
+  return optionsOf('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
 }
 
 function emittedNamed(word: string): Options['emit'] {
@@ -231,13 +235,12 @@ type ParsedArguments =
   | { readonly kind: 'run'; readonly invocation: Invocation; readonly presentation: Presentation }
   /** `--help` and `--version`: text for stdout. */
   | { readonly kind: 'show'; readonly text: string }
-  | ({ readonly kind: 'wrong'; readonly presentation: Presentation } & Refusal);
-
-/** What is wrong with a command line, and what to do. */
-interface Refusal {
-  readonly problem: string;
-  readonly help: string;
-}
+  | {
+      readonly kind: 'wrong';
+      readonly problem: string;
+      readonly help: string;
+      readonly presentation: Presentation;
+    };
 
 /** A fixed width, so that the help does not depend on the terminal. */
 const helpColumns = 94;
@@ -268,7 +271,7 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
       getOutHelpWidth: () => helpColumns,
       getErrHelpWidth: () => helpColumns,
     });
-  for (const name of Object.keys(commandForms) as Invocation['command'][]) {
+  for (const name of commandNames) {
     const command = name === 'translate' ? program : program.command(name);
     describe(command, name);
     command.action(() => {
@@ -312,22 +315,17 @@ function problemIn({ code, message }: CommanderError, argv: readonly string[]): 
 
 function describe(command: Command, name: Invocation['command']): void {
   const { does, takes, options } = commandForms[name];
-  if (name !== 'translate') {
-    if ('Input:' in options) command.addHelpText('after', '\nOptions for input and cluster: kp2pcm --help\n');
-  }
+  if (name !== 'translate' && 'Input:' in options)
+    command.addHelpText('after', '\nOptions for input and cluster: kp2pcm --help\n');
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
-  for (const [heading, rows] of Object.entries(options)) {
-    command.optionsGroup(heading);
-    for (const [flags, row] of Object.entries(rows)) {
-      const [meaning, value] = typeof row === 'string' ? [row] : row;
-      const option = new Option(flags, meaning);
-      if (typeof value === 'function') option.argParser(value);
-      else if (value) option.choices(value);
-      // The commands show their own options; all have those of the translation.
-      if (name === 'translate' ? unlisted.has(flags) : heading !== 'Options:') option.hideHelp();
-      command.addOption(option);
-    }
+  for (const { heading, flags, meaning, takes: value } of optionsOf(name)) {
+    const option = new Option(flags, meaning);
+    if (typeof value === 'function') option.argParser(value);
+    else if (value) option.choices(value);
+    // The commands show their own options; all have those of the translation.
+    if (name === 'translate' ? unlisted.has(flags) : heading !== 'Options:') option.hideHelp();
+    command.optionsGroup(heading).addOption(option);
   }
 }
 

@@ -7,7 +7,7 @@ import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { diskFileTree, type GivenFile, namesIn, statusOf } from './disk-file-tree.ts';
 import { companionsNotRead, readCompanionFile, resolveInputs } from './inputs.ts';
-import { commandForms } from './parse-arguments.ts';
+import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
 export interface TranslationRequest extends Session {
@@ -90,8 +90,7 @@ function meantInstead(path: string, cwd: string): string | undefined {
   const near =
     names.find((name) => [wanted, `${wanted}.conf`].includes(name.toLowerCase())) ??
     similarWord(basename(path), names);
-  const meant =
-    near === undefined ? similarWord(basename(path), Object.keys(commandForms)) : posix.join(directory, near);
+  const meant = near === undefined ? similarWord(basename(path), commandNames) : posix.join(directory, near);
   return meant === undefined ? undefined : `did you mean ${meant}?`;
 }
 

@@ -1,15 +1,6 @@
 import { series } from '../../grammar/source/release.ts';
-import { commandForms, emitted } from '../../src/cli/parse-arguments.ts';
+import { commandForms, commandNames, emitted, optionsOf } from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
-
-interface CompletedOption {
-  /** `-o` and `--output`. */
-  readonly names: readonly string[];
-  readonly meaning: string;
-  /** What its value is called; empty without one. */
-  readonly value: string;
-  readonly words: readonly string[];
-}
 
 /** The words of options that read their value themselves. */
 const ownWords: Readonly<Record<string, readonly string[]>> = {
@@ -17,23 +8,21 @@ const ownWords: Readonly<Record<string, readonly string[]>> = {
   '--keepalived': series,
 };
 
-const forms = Object.entries(commandForms).map(([name, { does, options }]) => ({
+const forms = commandNames.map((name) => ({
   name,
-  does,
-  options: Object.values<Parameters<typeof optionsOf>[0]>(options).flatMap(optionsOf),
+  does: commandForms[name].does,
+  options: optionsOf(name).map(completed),
 }));
 const commands = forms.filter(({ name }) => name !== 'translate');
 const names = commands.map(({ name }) => name);
 
-function optionsOf(rows: Readonly<Record<string, string | readonly [string, unknown]>>): CompletedOption[] {
-  return Object.entries(rows).map(([flags, row]) => {
-    const [meaning, takes] = typeof row === 'string' ? [row] : row;
-    const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
-    const spelled = listed.split(', ');
-    const words = Array.isArray(takes) ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
-    // A menu has little room.
-    return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
-  });
+/** `-o, --output <dir>` has the names `-o` and `--output`, and the value `dir`. */
+function completed({ flags, meaning, takes }: ReturnType<typeof optionsOf>[number]) {
+  const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
+  const spelled = listed.split(', ');
+  const words = typeof takes === 'object' ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
+  // A menu has little room.
+  return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
 }
 
 /** Which command a line is about: the program's own is the translation. */

@@ -1,9 +1,9 @@
-import { commandForms, parseArguments, unlisted } from '../../src/cli/parse-arguments.ts';
+import { commandNames, optionsOf, parseArguments, unlisted } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
 /** The man page of kp2pcm: what `--help` prints, of the program and then of each command. */
 export function manPage(): string {
-  const commands = Object.keys(commandForms).filter((name) => name !== 'translate');
+  const commands = commandNames.filter((name) => name !== 'translate');
   return [
     `.TH KP2PCM 1 "" "kp2pcm ${version}"`,
     '.SH NAME',
@@ -19,23 +19,17 @@ export function manPage(): string {
 
 /** Those that the help has no room for. */
 function moreOptions(): string[] {
-  const rows = Object.values(commandForms.translate.options).flatMap((group) => Object.entries(group));
-  return rows
-    .filter(([flags]) => unlisted.has(flags))
-    .flatMap(([flags, row]) => [
-      '.TP',
-      `\\fB${escaped(flags)}\\fR`,
-      escaped(typeof row === 'string' ? row : row[0]),
-    ]);
+  const options = optionsOf('translate').filter(({ flags }) => unlisted.has(flags));
+  return options.flatMap(({ flags, meaning }) => item(flags, meaning));
 }
 
 /** `Exit codes: 0 done, 1 differs` */
 function exitCodes(line: string): string[] {
-  return [...line.matchAll(/(\d+) ([^,]+)/g)].flatMap(([, code, meaning = '']) => [
-    '.TP',
-    `\\fB${code}\\fR`,
-    escaped(meaning),
-  ]);
+  return [...line.matchAll(/(\d+) ([^,]+)/g)].flatMap(([, code = '', meaning = '']) => item(code, meaning));
+}
+
+function item(term: string, meaning: string): string[] {
+  return ['.TP', `\\fB${escaped(term)}\\fR`, escaped(meaning)];
 }
 
 function helpOf(...command: string[]): string {
@@ -52,7 +46,7 @@ function pageLines(help: string, heading: '.SH' | '.SS'): string[] {
     if (line.startsWith('More options: ')) return ['.SH More options', ...moreOptions()];
     if (line.startsWith('Exit codes: ')) return ['.SH EXIT STATUS', ...exitCodes(line)];
     const [, term, meaning = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
-    if (term) return ['.TP', `\\fB${escaped(term)}\\fR`, escaped(meaning)];
+    if (term) return item(term, meaning);
     if (line === '') return [];
     return line.startsWith(' ') ? escaped(line.trim()) : ['.PP', escaped(line.replace(/^Usage: +/, ''))];
   });
