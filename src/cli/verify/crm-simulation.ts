@@ -122,11 +122,10 @@ export class CrmSimulation implements Scheduler {
     return this.once('start', async (file) => {
       const nodes = this.small.plan.nodes.map(({ name }) => name);
       const begin = async (cib: string) => {
-        writeFileSync(file, withNodes(cib, new Map(nodes.map((name) => [name, {}]))));
-        const { placements: early } = await this.simulate(file, [], true);
-        const reported = nodes.map((name) => [name, this.attributes(name, conditions)] as const);
-        writeFileSync(file, withNodes(cib, new Map(reported)));
-        return { ...(await this.simulate(file, [], true)), early, conditions };
+        const silent = new Map(nodes.map((name) => [name, {}]));
+        const { placements: early } = await this.simulate(withNodes(cib, silent), file);
+        const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
+        return { ...(await this.simulate(withNodes(cib, reported), file)), early, conditions };
       };
       try {
         // Without the schema, against which the file is checked once before, a run takes less than half the time.
@@ -190,20 +189,12 @@ export class CrmSimulation implements Scheduler {
     );
     const places = [...placements].map(([id, placement]) => `${id} ${placementKey(placement)}`);
     const state = await this.once([...nodes, quorate, ...injected, ...places].join('|'), async (file) => {
-      const cib = readFileSync(from, 'utf8');
-      if (silent !== undefined) writeFileSync(file, withReturned(cib, silent, attributes(silent)));
-      else
-        writeFileSync(
-          file,
-          told.reduce((text, node) => withAttributes(text, node, attributes(node)), cib),
-        );
-      return { ...(await this.simulate(file, injected, quorate)), conditions };
+      let cib = readFileSync(from, 'utf8');
+      if (silent !== undefined) cib = withReturned(cib, silent, attributes(silent));
+      for (const node of told) cib = withAttributes(cib, node, attributes(node));
+      return { ...(await this.simulate(cib, file, injected, quorate)), conditions };
     });
     return { ...state, conditions };
-  }
-
-  private attributes(node: string, conditions: Conditions) {
-    return attributesOn(this.watched, node, conditions);
   }
 
   private once(key: string, make: (file: string) => Promise<SimulatedState>): Promise<SimulatedState> {
@@ -212,13 +203,10 @@ export class CrmSimulation implements Scheduler {
     return made;
   }
 
-  /** Lets the scheduler do what it wants to, and writes what comes of it into the same file. */
-  private async simulate(file: string, injected: readonly string[], quorate: boolean) {
+  /** Lets the scheduler do what it wants to with a CIB, and writes what comes of it into the file. */
+  private async simulate(cib: string, file: string, injected: readonly string[] = [], quorate = true) {
     // 2.1.5 does not undo a have-quorum="0" of the file by the option alone.
-    if (!quorate) {
-      const text = readFileSync(file, 'utf8');
-      writeFileSync(file, text.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
-    }
+    writeFileSync(file, quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
     return { placements: placementsIn(output, this.small.plan), file };
