@@ -56,9 +56,7 @@ const plug = text({
 
 const fencedNodes = byKind<readonly FencedNode[]>({
   ...oneOrMore(made(located(text(nodeName)), (node): FencedNode => ({ node }))),
-  mapping: made(entries(nodeName, plug), (read) =>
-    read.map(({ name, value }) => ({ node: name, plug: value })),
-  ),
+  mapping: entries(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
 const device = mapping(
@@ -84,9 +82,7 @@ const device = mapping(
 
 const level = byKind(oneOrMore(located(text(resourceName))));
 
-const levels = made(entries(nodeName, list(level)), (read): readonly FenceLevels[] =>
-  read.map(({ name, value }) => ({ node: name, levels: value })),
-);
+const levels = entries(nodeName, list(level), (node, all): FenceLevels => ({ node, levels: all }));
 
 const settings = mapping({
   devices: needed(

@@ -4,6 +4,7 @@ import {
   anyText,
   byKind,
   entries,
+  type Located,
   made,
   mapping,
   named,
@@ -69,16 +70,15 @@ const onlyReference: Shape<Value> = {
   },
 };
 
-const list = (value: Shape<Value>, secrets?: { pattern: RegExp; shape: Shape<Value> }) =>
-  made(entries(parameterName, value, secrets), (read): readonly Parameter[] =>
-    read.map(({ name, value: given }) => ({ name: name.value, value: given, at: name.at })),
-  );
+function parameterOf({ value: name, at }: Located<string>, value: Value): Parameter {
+  return { name, value, at };
+}
+
+const textOrReference = byKind<Value>({ scalar: anyText, mapping: secretReference });
+const secrets = { pattern: secretName, shape: onlyReference };
 
 /** Parameters of an agent. */
-export const parameters = list(byKind<Value>({ scalar: anyText, mapping: secretReference }), {
-  pattern: secretName,
-  shape: onlyReference,
-});
+export const parameters = entries(parameterName, textOrReference, parameterOf, secrets);
 
 /** Meta attributes, which hold no secret. */
-export const metaAttributes = list(anyText);
+export const metaAttributes = entries(parameterName, anyText, parameterOf);

@@ -14,6 +14,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type Diagnostic, type Reported, report, type Span } from '../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../grammar/source/grouped.ts';
 import { companionFindings } from './findings.ts';
 import type { YamlEntry, YamlValue } from './shape.ts';
 import { shownCompanion } from './shown-companion.ts';
@@ -126,8 +127,7 @@ function mayBeDeep(text: string): boolean {
 }
 
 function onePerLine(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const lines = new Set<number | undefined>();
-  return diagnostics.filter(({ at }) => !lines.has(at?.line) && lines.add(at?.line));
+  return [...groupedBy(diagnostics, ({ at }) => at?.line).values()].map(([first]) => first);
 }
 
 type PlaceOf = (start: number, end: number) => Span;
@@ -159,11 +159,8 @@ class Conversion {
   valueOf(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
     if (++this.values > maxValues) {
       if (this.values > maxValues + 1) return undefined;
-      return this.refuse(
-        node && this.placeOf(node),
-        'aliases expand to too many values',
-        'write the values without aliases',
-      );
+      const at = node ? this.placeOf(node) : undefined;
+      return this.refuse(at, 'aliases expand to too many values', 'write the values without aliases');
     }
     if (!node) return fallback && { kind: 'scalar', text: '', plain: true, at: fallback };
     const at = this.placeOf(node);
@@ -190,9 +187,10 @@ class Conversion {
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
       const entry = this.entryOf(key, value);
-      const first = entry && entries.get(entry.key);
+      if (!entry) continue;
+      const first = entries.get(entry.key);
       if (!first) {
-        if (entry) entries.set(entry.key, entry);
+        entries.set(entry.key, entry);
         continue;
       }
       const notes = [{ text: 'here for the first time', at: first.keyAt }];
@@ -231,8 +229,8 @@ class Conversion {
     return this.valueOf(node, at);
   }
 
-  private refuse(at: Span | null, summary: string, help: string): undefined {
-    this.diagnostics.push(report(companionFindings.notRead, { summary, at: at ?? undefined, help }));
+  private refuse(at: Span | undefined, summary: string, help: string): undefined {
+    this.diagnostics.push(report(companionFindings.notRead, { summary, at, help }));
     return undefined;
   }
 

@@ -189,6 +189,7 @@ const operations: Shape<readonly ServiceOperation[]> = named(
 );
 
 const instance = located(text(instanceName));
+const weight = wholeNumber(1, 253, 'INFINITY');
 const neededAlways = made(instance, (name): NeededBy => ({ instance: name, score: 'INFINITY' }));
 
 const shape = mapping(
@@ -225,9 +226,7 @@ const shape = mapping(
     'needed-by': optionalList(
       byKind({
         ...oneOrMore(neededAlways),
-        mapping: made(entries(instanceName, wholeNumber(1, 253, 'INFINITY')), (all): readonly NeededBy[] =>
-          all.map(({ name, value }) => ({ instance: name, score: value })),
-        ),
+        mapping: entries(instanceName, weight, (name, score): NeededBy => ({ instance: name, score })),
       }),
       'Instances that run only on nodes where this clone runs; or each instance with the weight that a running clone adds to the node.',
     ),
@@ -253,9 +252,8 @@ const shape = mapping(
 );
 
 const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
-  const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user, ...others } = read;
-  const { follows, start, after, ...rest } = others;
-  const { 'needed-by': neededBy, clone: _, ...common } = rest;
+  const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user } = read;
+  const { follows, start, after, 'needed-by': neededBy } = read;
   const what: ServiceKind | undefined =
     (agent && { kind: 'agent', agent }) ??
     (web && { kind: 'nginx', nginx: web }) ??
@@ -265,7 +263,7 @@ const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
   const place: ServicePlace = follows
     ? { kind: 'follows', instance: follows, start: start ?? (disk || server || user ? 'before' : 'after') }
     : { kind: 'clone', after, neededBy };
-  return what && { what, place, ...common };
+  return what && { what, place, parameters: read.parameters, operations: read.operations, meta: read.meta };
 });
 
 /** The services, by names that the user chooses. */

@@ -136,15 +136,12 @@ export function named<T>(name: string, title: string, shape: Shape<T>): Shape<T>
 }
 
 /** A shape whose value is converted after reading. */
-export function made<T, U>(
-  shape: Shape<T>,
-  make: (read: T, value: YamlValue, reading: Reading) => U | undefined,
-): Shape<U> {
+export function made<T, U>(shape: Shape<T>, make: (read: T, value: YamlValue) => U | undefined): Shape<U> {
   return {
     ...shape,
     read(value, reading) {
       const read = shape.read(value, reading);
-      return read === undefined ? undefined : make(read, value, reading);
+      return read === undefined ? undefined : make(read, value);
     },
   };
 }
@@ -302,12 +299,16 @@ export function list<T>(item: Shape<T>): Shape<readonly T[]> {
   };
 }
 
-/** Keys that the user chooses, each with a value of one shape; keys that match a pattern may have another shape. */
-export function entries<T>(
+/**
+ * Keys that the user chooses, each with a value of one shape; keys that match a pattern may have another shape. `entryOf`
+ * makes one thing of a key and its value.
+ */
+export function entries<T, Entry>(
   name: Pattern,
   shape: Shape<T>,
+  entryOf: (name: Located<string>, value: T) => Entry,
   special?: { readonly pattern: RegExp; readonly shape: Shape<T> },
-): Shape<readonly { readonly name: Located<string>; readonly value: T }[]> {
+): Shape<readonly Entry[]> {
   const takes = 'keys with values';
   return {
     takes,
@@ -321,7 +322,7 @@ export function entries<T>(
     parts: { ...shape.parts, ...special?.shape.parts },
     read(value, reading) {
       if (value.kind !== 'mapping' || value.entries.length === 0) return reading.wrongKind(value, takes);
-      const readEntry = ({ key, keyAt: at, value: inner }: YamlMapping['entries'][number]) => {
+      const readEntry = ({ key, keyAt: at, value: inner }: YamlEntry) => {
         if (!name.pattern.test(key))
           return reading.report(companionFindings.wrongValue, {
             summary: `'${key}' is not ${name.takes}`,
@@ -329,7 +330,7 @@ export function entries<T>(
           });
         const own = special?.pattern.test(key) ? special.shape : shape;
         const read = own.read(inner, reading.inside(key));
-        return read === undefined ? undefined : { name: { value: key, at }, value: read };
+        return read === undefined ? undefined : entryOf({ value: key, at }, read);
       };
       return reading.ifSound(() => value.entries.map(readEntry).filter((read) => read !== undefined));
     },
@@ -338,7 +339,7 @@ export function entries<T>(
 
 /** The same for values that are objects: each with its name. */
 export function byName<T>(name: Pattern, shape: Shape<T>): Shape<readonly ({ name: Located<string> } & T)[]> {
-  return made(entries(name, shape), (read) => read.map((entry) => ({ name: entry.name, ...entry.value })));
+  return entries(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** A known key of a mapping. */
