@@ -33,16 +33,14 @@ export function translateGiven(
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
   const translation = withoutIdleNodes(pure({ ...input, options }), input.nodes, bystander);
   if (!read) return translation;
-  const { plan, elections, sources, ...said } = translation;
-  const accepted = (plan && read.companion?.accepted) ?? [];
-  const all = {
-    diagnostics: sortDiagnostics([...withAccepted(said.diagnostics, accepted), ...read.diagnostics]),
-    sources: [...sources, ...read.sources],
-  };
-  if (read.companion) return { ...translation, ...all };
+  const sources = [...translation.sources, ...read.sources];
   // If kp2pcm.yaml has errors, only the errors of the configurations are reported.
-  const errors = said.diagnostics.filter(({ severity }) => severity === 'error');
-  return { ...all, diagnostics: sortDiagnostics([...errors, ...read.diagnostics]) };
+  if (!read.companion) {
+    const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
+    return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
+  }
+  const said = withAccepted(translation.diagnostics, (translation.plan && read.companion.accepted) ?? []);
+  return { ...translation, diagnostics: sortDiagnostics([...said, ...read.diagnostics]), sources };
 }
 
 /**
@@ -68,9 +66,7 @@ function withoutIdleNodes(
   if (contenders.length === 0 || idle.length === 0) return translation;
   const problems = idle.map((node) => idleNode(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
-  const lost = translation.diagnostics.filter(
-    (diagnostic) => isLostInclude(diagnostic) && !named.has(diagnostic.at),
-  );
+  const lost = translation.diagnostics.filter(({ code, at }) => lostIncludes.has(code) && !named.has(at));
   // The other messages are about a plan that is not written.
   return { ...refused, diagnostics: sortDiagnostics([...problems, ...lost]) };
 }
@@ -102,29 +98,21 @@ function isWhole(path: string, nodes: readonly NodeInput[], { plan, diagnostics 
 
 /** If no node has an instance, KP201 reports it for the first file. */
 function withCause(translation: Translation, [first]: readonly NodeInput[]): Translation {
-  const mistake = first && mistakeOf(first.path, translation);
-  if (mistake) {
-    const diagnostics = translation.diagnostics.flatMap((diagnostic) =>
-      diagnostic === mistake
-        ? []
-        : diagnostic.code === clusterFindings.nothingToMove.code
-          ? withMistake(diagnostic, mistake)
-          : diagnostic,
-    );
-    return { ...translation, diagnostics: sortDiagnostics(diagnostics) };
-  }
-  const cause = first && causeOf(first.path, translation);
-  if (cause === undefined) return translation;
-  const diagnostics = translation.diagnostics.map((diagnostic) =>
-    diagnostic.code === clusterFindings.nothingToMove.code ? { ...diagnostic, detail: cause } : diagnostic,
-  );
-  return { ...translation, diagnostics };
+  if (!first) return translation;
+  const mistake = mistakeOf(first.path, translation);
+  const detail = causeOf(first.path, translation);
+  const explained = (error: Diagnostic) =>
+    mistake ? withMistake(error, mistake) : { ...error, ...(detail && { detail }) };
+  const diagnostics = translation.diagnostics
+    .filter((said) => said !== mistake)
+    .map((said) => (said.code === clusterFindings.nothingToMove.code ? explained(said) : said));
+  return { ...translation, diagnostics: mistake ? sortDiagnostics(diagnostics) : diagnostics };
 }
 
-const lostIncludes = new Set([readerFindings.includeNotRead.code, readerFindings.includeMatchesNothing.code]);
+const lostIncludes = codesOf(readerFindings.includeNotRead, readerFindings.includeMatchesNothing);
 
-function isLostInclude({ code }: Diagnostic): boolean {
-  return lostIncludes.has(code);
+function lostIncludesOf(path: string, diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  return diagnostics.filter(({ code, at }) => lostIncludes.has(code) && at?.file === path);
 }
 
 /** The message about the line that was meant to begin a vrrp_instance. */
@@ -146,8 +134,7 @@ function withMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
 
 /** Why a file has no vrrp_instance; nothing if it has a block, and may be what was meant. */
 function causeOf(path: string, { sources, diagnostics }: Translation): string | undefined {
-  if (diagnostics.some((diagnostic) => isLostInclude(diagnostic) && diagnostic.at?.file === path))
-    return 'Its included files were not found.';
+  if (lostIncludesOf(path, diagnostics).length > 0) return 'Its included files were not found.';
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   const comment = lines.findIndex((line) => /^\s*[#!].*\bvrrp_instance\s/.test(line));
   if (comment >= 0) return `Its vrrp_instance on line ${comment + 1} is a comment.`;
@@ -159,9 +146,7 @@ function causeOf(path: string, { sources, diagnostics }: Translation): string | 
 }
 
 function idleNode({ name, path }: NodeInput, translation: Translation): Diagnostic {
-  const lost = translation.diagnostics.filter(
-    (diagnostic) => isLostInclude(diagnostic) && diagnostic.at?.file === path,
-  );
+  const lost = lostIncludesOf(path, translation.diagnostics);
   const remedy = lost[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
     summary: `${path} has no vrrp_instance, so ${name} could never run an address`,

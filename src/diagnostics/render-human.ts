@@ -194,7 +194,7 @@ export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = 
   const sources = new Map((options.sources ?? []).map((source) => [source.name, source.lines]));
   const drawing: Drawing = { sources, colours: options.colours ?? noColours };
   const kinds = [...groupedBy(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
-  const rests = kinds.map((kind) => kind.slice(kind[0] && shownInFull[kind[0].severity]));
+  const rests = kinds.map((kind) => kind.slice(shownInFull[kind[0].severity]));
   const later = new Set(rests.flat());
   const blocks = [
     ...diagnostics
