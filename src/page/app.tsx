@@ -18,7 +18,6 @@ export function App({ given }: { readonly given: GivenPage }) {
   last.current = now.subject ?? (now.files.length > 0 ? last.current : undefined);
   const subject = last.current;
   const isOld = subject !== now.subject;
-  useNoOtherDrops();
   return (
     <>
       <header>
@@ -47,17 +46,4 @@ export function App({ given }: { readonly given: GivenPage }) {
       <footer>kp2pcm {version}</footer>
     </>
   );
-}
-
-/** A file that is dropped beside the places for files must not replace the page. */
-function useNoOtherDrops(): void {
-  useEffect(() => {
-    const prevent = (event: DragEvent) => event.preventDefault();
-    addEventListener('dragover', prevent);
-    addEventListener('drop', prevent);
-    return () => {
-      removeEventListener('dragover', prevent);
-      removeEventListener('drop', prevent);
-    };
-  }, []);
 }

@@ -1,17 +1,23 @@
 import { strToU8, zipSync } from 'fflate';
-import type { Artefact } from '../index.ts';
-
-type ArchivedFile = Pick<Artefact, 'text' | 'executable'> & { readonly name: string };
+import { checksumsFile, checksumsName, emitArtefacts, type Plan } from '../index.ts';
+import type { PageOptions } from './file-set.ts';
 
 /** The beginning of the dates that the format knows: the same files give the same bytes. */
 const firstDate = new Date(1980, 0, 1);
 const unix = 3;
 
-/** An archive that unpacks into `directory`, with scripts that can be run. */
-export function zipOf(directory: string, files: readonly ArchivedFile[]): Uint8Array<ArrayBuffer> {
-  const entries = files.map(({ name, text, executable }) => [
-    `${directory}/${name}`,
+/** Saves what `kp2pcm -o migration WORDS…` writes as an archive, with scripts that can be run. */
+export function download(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
+  const artefacts = emitArtefacts(plan, undefined, pcs);
+  const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
+  const entries = [...artefacts, checksums].map(({ name, text, executable }) => [
+    `migration/${name}`,
     [strToU8(text), { os: unix, attrs: (executable ? 0o100755 : 0o100644) * 2 ** 16, mtime: firstDate }],
   ]);
-  return zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>;
+  const archive = zipSync(Object.fromEntries(entries)) as Uint8Array<ArrayBuffer>;
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([archive], { type: 'application/zip' }));
+  link.download = 'migration.zip';
+  link.click();
+  URL.revokeObjectURL(link.href);
 }

@@ -108,19 +108,15 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
   const isHere = before || after;
   const only = before === after ? '' : before ? 'only with Keepalived' : 'only with Pacemaker';
   const more = instance.addresses.length - shownAddresses;
-  const shown = marked
-    ? [...instance.addresses].sort((a, b) => Number(isMarked(b, marked)) - Number(isMarked(a, marked)))
-    : instance.addresses;
+  const isMarked = ({ address }: { readonly address: string }) => marked?.addresses.has(address) ?? false;
+  const shown = [...instance.addresses].sort((a, b) => Number(isMarked(b)) - Number(isMarked(a)));
   return (
     <div class={isHere ? `slot here ${only && 'differs'}` : 'slot'}>
       <strong>{instance.group}</strong> {only && <em>{only}</em>}
       {isHere &&
         shown.slice(0, shownAddresses).map((address) => (
-          <div
-            key={`${address.resource} ${address.address}`}
-            class={isMarked(address, marked) ? marked?.as : ''}
-          >
-            {address.address}/{address.prefixLength} {isMarked(address, marked) && <em>{marked?.as}</em>}
+          <div key={`${address.resource} ${address.address}`} class={isMarked(address) ? marked?.as : ''}>
+            {address.address}/{address.prefixLength} {isMarked(address) && <em>{marked?.as}</em>}
           </div>
         ))}
       {isHere && more > 0 && <div>and {more} more</div>}
@@ -142,10 +138,6 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
 
 function scoreInWords(who: string, score = 'has no part in it'): string {
   return `${who}${isScore(score) ? ':' : ''} ${score}`;
-}
-
-function isMarked({ address }: { readonly address: string }, marked: ClusterPictureProps['marked']): boolean {
-  return marked?.addresses.has(address) ?? false;
 }
 
 function servicesIn(plan: Plan): string[] {
@@ -260,7 +252,7 @@ function Event({ step }: { readonly step: SimulatedStep }) {
     <div class="event">
       <strong>{step.event}</strong>
       {told.slice(0, shownGroups).map((group) => (
-        <GroupEvent key={group.group} group={group} />
+        <GroupEvent key={group.group} {...group} />
       ))}
       {step.faults.map(({ summary, detail, help }) => (
         <p key={summary}>
@@ -272,11 +264,7 @@ function Event({ step }: { readonly step: SimulatedStep }) {
   );
 }
 
-function GroupEvent({
-  group: { group, keepalived, pacemaker, announcedBy },
-}: {
-  readonly group: SimulatedGroup;
-}) {
+function GroupEvent({ group, keepalived, pacemaker, announcedBy }: SimulatedGroup) {
   return (
     <dl>
       <dt>{group}</dt>

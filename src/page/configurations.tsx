@@ -5,6 +5,7 @@ import { Choice } from './choice.tsx';
 import { example } from './example.ts';
 import {
   arranged,
+  contentOf,
   isEmpty,
   mainFiles,
   type PageFile,
@@ -162,10 +163,7 @@ function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsPr
   );
 }
 
-const emptyFile: PageFile = {
-  path: 'keepalived.conf',
-  content: { kind: 'text', text: '', encoding: 'utf-8' },
-};
+const emptyFile: PageFile = { path: 'keepalived.conf', content: contentOf('') };
 
 interface ConfigurationsProps {
   readonly title: string;
@@ -226,7 +224,7 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
           file={file}
           diagnostics={diagnostics}
           place={place}
-          onText={(text) => change({ content: { kind: 'text', text, encoding: 'utf-8' } })}
+          onText={(text) => change({ content: contentOf(text) })}
         />
         {files.length > 0 && <FileFields {...{ file, files, translated, onFiles }} onChange={change} />}
       </details>

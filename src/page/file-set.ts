@@ -30,16 +30,11 @@ export async function readDropped(dropped: DataTransfer | null): Promise<PageFil
   const items = [...(dropped?.items ?? [])].map(
     (item) => [item.webkitGetAsEntry(), item.getAsFile()] as const,
   );
-  const found = await Promise.all(
-    items.map(([entry, file]) =>
-      entry?.isDirectory
-        ? readDirectory(entry as FileSystemDirectoryEntry)
-        : file
-          ? readOne(file.name, file)
-          : [],
-    ),
-  );
-  return found.flat();
+  const found = items.map(([entry, file]) => {
+    if (entry?.isDirectory) return readDirectory(entry as FileSystemDirectoryEntry);
+    return file ? readOne(file.name, file) : [];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageFile[]> {
@@ -80,6 +75,8 @@ export interface PageFile {
 export type PageOptions = Omit<TranslateOptions, 'companion' | 'former'> & {
   readonly bystander?: readonly string[];
 };
+
+export const contentOf = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
 
 export function textOf({ content }: PageFile): string {
   return content.kind === 'text' ? content.text.replaceAll('\r\n', '\n') : '';
@@ -159,11 +156,7 @@ export function givenBy(files: readonly PageFile[], options: PageOptions): Given
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isSettings(file));
   const named = mains.map((file, index) => nodesOf(file, index, isAlone));
   return {
-    input: {
-      nodes: named.flatMap(({ nodes }) => nodes),
-      files: treeOf(files),
-      options: others,
-    },
+    input: { nodes: named.flatMap(({ nodes }) => nodes), files: treeOf(files), options: others },
     read: settings && readSettings(settings),
     words: [...flags, ...named.flatMap(({ words }) => words)],
   };

@@ -1,6 +1,9 @@
 import { render } from 'preact';
 import { App } from './app.tsx';
-import { givenIn } from './translated.ts';
 
+// A file that is dropped beside the places for files must not replace the page.
+for (const name of ['dragover', 'drop']) addEventListener(name, (event) => event.preventDefault());
+
+const json = document.getElementById('given')?.textContent?.trim();
 const place = document.getElementById('page');
-if (place) render(<App given={givenIn(document.getElementById('given')?.textContent ?? '')} />, place);
+if (place) render(<App given={json ? JSON.parse(json) : { files: [], options: {} }} />, place);

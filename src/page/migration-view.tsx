@@ -6,14 +6,12 @@ const mostNamed = 3;
 
 /** What is up, or missing, during some moments that follow each other. */
 interface Bar {
-  /** Index of the first moment. */
-  readonly from: number;
   readonly moments: number;
-  readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap';
+  readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap' | 'nothing';
   readonly text: string;
 }
 
-/** What one script does: each lane has bars that do not overlap, in their order. */
+/** What one script does: the bars of each lane follow each other, and cover all moments. */
 export interface Course {
   readonly title: string;
   readonly script: string;
@@ -25,7 +23,7 @@ export interface Course {
 /** The way to Pacemaker and the way back, with what is up at each moment (docs/scripts.md). */
 export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: Course, back: Course] {
   const holders = addressesByNode(plan, start);
-  const stays = (text: string) => [bar('address', 0, 4, text)];
+  const stays = (text: string) => [bar('address', 4, text)];
   const addresses = [...holders].map(([node, held]) => stays(`${node}: ${inWords(held)}`));
   const more = addresses.length - mostNamed;
   const shown = more > 1 ? [...addresses.slice(0, mostNamed), stays(`and on ${more} more nodes`)] : addresses;
@@ -37,8 +35,8 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
     lanes: [
       ...shown,
       // docs/measured.md
-      [keepalived(0, 2, nodes), bar('gap', 2, 1, 'no failover, about 0.1 s')],
-      [watching, bar('pacemaker', 3, 1, 'Pacemaker')],
+      [keepalived(2, nodes), bar('gap', 1, 'no failover, about 0.1 s'), bar('nothing', 1)],
+      [bar('nothing', 1), watching, pacemaker],
     ],
     note: 'The addresses stay up where they are: in the measurements no packet was lost.',
   };
@@ -48,7 +46,7 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
     moments: ['After', 'Pause', 'Return', 'Before'],
     lanes: [
       ...shown,
-      [bar('pacemaker', 0, 1, 'Pacemaker'), watching],
+      [pacemaker, watching, bar('nothing', 1)],
       ...returning(nodes, (name) => holders.has(name)),
     ],
     note: `It works from every step, and no packet was lost either.${exceptionOf(plan)}`,
@@ -60,19 +58,23 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
 function returning(nodes: readonly string[], isHolder: (name: string) => boolean): Bar[][] {
   const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
   if (first.length === 0 || others.length === 0)
-    return [[bar('gap', 1, 1, 'no failover'), keepalived(2, 2, nodes)]];
-  return [[keepalived(2, 2, first)], [bar('gap', 1, 2, 'no failover'), keepalived(3, 1, others)]];
+    return [[bar('nothing', 1), bar('gap', 1, 'no failover'), keepalived(2, nodes)]];
+  return [
+    [bar('nothing', 2), keepalived(2, first)],
+    [bar('nothing', 1), bar('gap', 2, 'no failover'), keepalived(1, others)],
+  ];
 }
 
 /** In maintenance mode. */
-const watching = bar('watching', 1, 2, 'Pacemaker only watches');
+const watching = bar('watching', 2, 'Pacemaker only watches');
+const pacemaker = bar('pacemaker', 1, 'Pacemaker');
 
-function keepalived(from: number, moments: number, nodes: readonly string[]): Bar {
-  return bar('keepalived', from, moments, `Keepalived on ${inWords(nodes)}`);
+function keepalived(moments: number, nodes: readonly string[]): Bar {
+  return bar('keepalived', moments, `Keepalived on ${inWords(nodes)}`);
 }
 
-function bar(kind: Bar['kind'], from: number, moments: number, text: string): Bar {
-  return { kind, from, moments, text };
+function bar(kind: Bar['kind'], moments: number, text = ''): Bar {
+  return { kind, moments, text };
 }
 
 /** The nodes that have addresses, each with its own. */
@@ -135,27 +137,17 @@ function CourseTable({ title, script, moments, lanes, note }: Course) {
         </thead>
         <tbody>
           {lanes.map((lane, index) => (
-            <tr key={index}>{cellsOf(lane, moments.length)}</tr>
+            <tr key={index}>
+              {lane.map(({ kind, moments: length, text }) => (
+                <td key={kind} colSpan={length} class={kind === 'nothing' ? '' : `bar ${kind}`}>
+                  {text}
+                </td>
+              ))}
+            </tr>
           ))}
         </tbody>
       </table>
       <figcaption class="hint">{note}</figcaption>
     </figure>
   );
-}
-
-/** The bars of a lane, with empty cells around them. */
-function cellsOf(lane: readonly Bar[], moments: number) {
-  let reached = 0;
-  const cells = lane.flatMap(({ from, moments: length, kind, text }) => {
-    const before = from - reached;
-    reached = from + length;
-    return [
-      before > 0 && <td key={`before ${from}`} colSpan={before} />,
-      <td key={from} colSpan={length} class={`bar ${kind}`}>
-        {text}
-      </td>,
-    ];
-  });
-  return [...cells, reached < moments && <td key="end" colSpan={moments - reached} />];
 }

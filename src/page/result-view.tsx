@@ -12,12 +12,12 @@ import {
   simulate,
   type VerificationSubject,
 } from '../index.ts';
-import { zipOf } from './archive.ts';
+import { download } from './archive.ts';
 import { Choice } from './choice.tsx';
 import { ClusterPicture } from './cluster-view.tsx';
 import { Configurations } from './configurations.tsx';
 import type { PageFile, PageOptions } from './file-set.ts';
-import { bundleOf, commandFor, useTranslation } from './translated.ts';
+import { commandFor, useTranslation } from './translated.ts';
 
 /** A generated report. Its tokens become elements, so that text of a configuration is never markup. */
 function MarkdownText({ text }: { readonly text: string }) {
@@ -102,21 +102,6 @@ function Table({ header, rows }: Tokens.Table) {
   );
 }
 
-interface ScrolledTextProps {
-  readonly text: string;
-  readonly isMarkdown?: boolean;
-}
-
-/** A long text in a frame of its own. */
-function ScrolledText({ text, isMarkdown = false }: ScrolledTextProps) {
-  return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: it is scrolled by the keyboard too
-    <div class="text" tabIndex={0}>
-      {isMarkdown ? <MarkdownText text={text} /> : <pre>{text}</pre>}
-    </div>
-  );
-}
-
 interface ChangesProps {
   /** The configurations above, with which both sides begin. */
   readonly files: readonly PageFile[];
@@ -167,12 +152,10 @@ interface Sides {
 
 function Compared({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
-    const [one, other] = [comparedOf(before), comparedOf(after)];
-    const comparison = compareBundles(one, other);
     // Other texts of the files mean nothing for the cluster, and the commands follow.
-    return { ...comparison, answer: renderComparison({ ...comparison, artefacts: [], commands: [] }).trim() };
+    const comparison = compareBundles({ ...before, artefacts: [] }, { ...after, artefacts: [] });
+    return { ...comparison, answer: renderComparison({ ...comparison, commands: [] }).trim() };
   }, [before, after]);
-  const [old, fresh] = [addressesOf(before), addressesOf(after)];
   return (
     <>
       <div role="status">
@@ -192,32 +175,29 @@ function Compared({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <Side title="The old cluster" subject={before} as="removed" addresses={without(old, fresh)} />
-          <Side title="The new cluster" subject={after} as="new" addresses={without(fresh, old)} />
+          <Side title="The old cluster" subject={before} other={after} as="removed" />
+          <Side title="The new cluster" subject={after} other={before} as="new" />
         </div>
       )}
     </>
   );
 }
 
-const comparedOf = ({ plan }: VerificationSubject) => ({ plan, artefacts: emitArtefacts(plan) });
-
 function addressesOf({ plan }: VerificationSubject): Set<string> {
   return new Set(plan.instances.flatMap(({ addresses }) => addresses.map(({ address }) => address)));
-}
-
-function without(some: ReadonlySet<string>, others: ReadonlySet<string>): Set<string> {
-  return new Set([...some].filter((text) => !others.has(text)));
 }
 
 interface SideProps {
   readonly title: string;
   readonly subject: VerificationSubject;
+  readonly other: VerificationSubject;
+  /** What is said of the addresses that the other side lacks. */
   readonly as: 'new' | 'removed';
-  readonly addresses: ReadonlySet<string>;
 }
 
-function Side({ title, subject, as, addresses }: SideProps) {
+function Side({ title, subject, other, as }: SideProps) {
+  const addresses = addressesOf(subject);
+  for (const address of addressesOf(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);
   return (
     <div>
@@ -256,7 +236,7 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
     <section aria-labelledby="result" class={isOld ? 'old' : ''}>
       <h2 id="result">The result</h2>
       <div class="row">
-        <button type="button" class="main" disabled={isOld} onClick={() => download(subject, words, options)}>
+        <button type="button" class="main" disabled={isOld} onClick={() => download(plan, words, options)}>
           Download all files
         </button>
         <span class="hint">The same as this command writes:</span>
@@ -270,7 +250,10 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
         chosen={views.indexOf(view)}
         onChoose={(index) => setView(views[index] ?? 'Report')}
       />
-      <ScrolledText text={text} isMarkdown={view === 'Report'} />
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it is scrolled by the keyboard too */}
+      <div class="text" tabIndex={0}>
+        {view === 'Report' ? <MarkdownText text={text} /> : <pre>{text}</pre>}
+      </div>
     </section>
   );
 }
@@ -334,16 +317,4 @@ function CopyButton({ text }: { readonly text: string }) {
       {copied === text ? 'Copied' : 'Copy the command'}
     </button>
   );
-}
-
-function download(subject: VerificationSubject, words: readonly string[], options: PageOptions): void {
-  const archive = new Blob([zipOf('migration', bundleOf(subject, words, options))], {
-    type: 'application/zip',
-  });
-  const address = URL.createObjectURL(archive);
-  const link = document.createElement('a');
-  link.href = address;
-  link.download = 'migration.zip';
-  link.click();
-  URL.revokeObjectURL(address);
 }

@@ -1,10 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import {
-  type Artefact,
-  checksumsFile,
-  checksumsName,
   type ElectionGroup,
-  emitArtefacts,
   type Plan,
   quoteText,
   type Translation,
@@ -73,13 +69,6 @@ export function commandFor(words: readonly string[]): string {
   return ['kp2pcm', '-o', 'migration', ...words].map(quoteText).join(' ');
 }
 
-/** The files that this command writes. */
-export function bundleOf({ plan }: VerificationSubject, words: readonly string[], { pcs }: PageOptions) {
-  const artefacts = emitArtefacts(plan, undefined, pcs);
-  const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
-  return [...artefacts, checksums] satisfies (Pick<Artefact, 'text' | 'executable'> & { name: string })[];
-}
-
 /** The translation of the files as they are. One that takes long waits until typing pauses. */
 export function useTranslation(files: readonly PageFile[], options: PageOptions): Translated {
   const [translated, setTranslated] = useState(() => translateFiles(files, options));
@@ -107,8 +96,4 @@ export function useTranslation(files: readonly PageFile[], options: PageOptions)
 export interface GivenPage {
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
-}
-
-export function givenIn(json: string): GivenPage {
-  return json.trim() === '' ? { files: [], options: {} } : JSON.parse(json);
 }

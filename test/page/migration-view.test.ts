@@ -9,9 +9,8 @@ function upAt({ moments, lanes }: Course) {
   return moments.map((moment, index) => [
     moment,
     ...lanes
-      .flat()
-      .filter((bar) => bar.from <= index && index < bar.from + bar.moments)
-      .map(({ text }) => text),
+      .map((lane) => lane.flatMap((bar) => Array(bar.moments).fill(bar.text))[index])
+      .filter((text) => text !== ''),
   ]);
 }
 
