@@ -224,13 +224,13 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
   const [view, setView] = useState<(typeof views)[number]>('Report');
   const { plan } = subject;
   const text = useMemo(() => {
-    if (view === 'pcs commands') return emitTarget(plan, 'configure.sh').value ?? '';
-    const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh']);
+    if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
+    const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh'], options.pcs);
     // What follows is the same for every plan.
     return view === 'Report'
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');
-  }, [plan, view]);
+  }, [plan, view, options.pcs]);
   const command = commandFor(words);
   return (
     <section aria-labelledby="result" class={isOld ? 'old' : ''}>

@@ -166,6 +166,16 @@ describe.skipIf(!ready)('the page in a browser', () => {
     expectQuiet(open);
   });
 
+  it('shows the commands in the syntax of pcs that it was written with', async () => {
+    const words = ['--pcs', '0.12', 'lb1.conf', 'lb2.conf'];
+    const file = join(browser.folder, 'pcs.html');
+    writeFileSync(file, await kp2pcm('page', ...words));
+    const open = await browser.open(file);
+    await open.click('radio', 'pcs commands');
+    const shown = () => open.page.$eval('.text', (element) => element.textContent);
+    await expect.poll(shown).toBe(await kp2pcm('--emit', 'pcs', ...words));
+  });
+
   it('shows the cluster first on a phone, and folds the files', async () => {
     const open = await browser.open();
     await open.page.setViewport({ width: 390, height: 844 });
