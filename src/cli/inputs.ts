@@ -9,8 +9,8 @@ import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from
 import { quoteText } from '../shell/quote-text.ts';
 import { checkNames } from '../translate-given.ts';
 import type { NodeInput } from '../translation.ts';
-import { linkFollower, namesIn, readDisk, statusOf, topOf } from './disk-file-tree.ts';
-import type { Options } from './parse-arguments.ts';
+import { linkFollower, namesIn, statusOf, topOf } from './disk-file-tree.ts';
+import type { Session } from './session.ts';
 
 /** Name of standard input in messages and generated files, and its path in the file tree. */
 const standardInputName = '<stdin>';
@@ -190,12 +190,15 @@ export const companionName = 'kp2pcm.yaml';
  * @param root the common directory of all configurations
  * @returns its absolute path, the name that generated files print, and the result of reading it
  */
-export async function readCompanionFile(wish: Options['companion'], root: string, cwd: string) {
+export async function readCompanionFile(
+  { options: { companion: wish }, io, readOnce }: Session,
+  root: string,
+) {
   if (wish === false) return undefined;
-  const path = resolve(wish === undefined ? root : cwd, wish ?? companionName);
+  const path = resolve(wish === undefined ? root : io.cwd, wish ?? companionName);
   if (wish === undefined && (root === '/' || !statusOf(path)?.isFile())) return undefined;
   const name = nameOf(path, root);
-  const content = readDisk(path, 'named');
+  const content = await readOnce(path);
   if (content.kind !== 'text' || content.encoding !== 'utf-8')
     return { path, name, diagnostics: [unreadable(name, content)], sources: [] };
   const { readCompanion } = await import('../companion/companion.ts');

@@ -1,11 +1,12 @@
 import type { Severity } from '../../grammar/source/diagnostic.ts';
+import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
 import { renderGithub, renderJson, renderSarif } from '../diagnostics/render-for-programs.ts';
 import { noColours, renderHuman, terminalColours } from '../diagnostics/render-human.ts';
 import { visibleText } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
-import { readStandardInput } from './disk-file-tree.ts';
+import { readDisk, readStandardInput } from './disk-file-tree.ts';
 import { runExplain } from './explain-command.ts';
 import { runPage } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
@@ -48,7 +49,6 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
       io.stderr.write(`Usage: kp2pcm [options] [NODE=]FILE...\n\n${examples}\nMore: kp2pcm --help\n`);
       return exitCodes.wrongUse;
     }
-    let content: ReturnType<Session['standardInput']> | undefined;
     const result =
       parsed.kind === 'wrong'
         ? wrongUse(useFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
@@ -56,10 +56,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
             ...parsed.invocation,
             io,
             colours: coloursFor(io.stdout, io, presentation),
-            standardInput() {
-              content ??= readStandardInput(io.stdin);
-              return content;
-            },
+            readOnce: onceReader(io),
           });
     const { diagnostics = [], output, remark, exitCode } = result;
     // On a terminal a long script would push the messages off the screen.
@@ -80,6 +77,17 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     io.stderr.write(visibleText(`${what}: ${message}\n${trace}`));
     return exitCodes.bug;
   }
+}
+
+function onceReader(io: CliIo): Session['readOnce'] {
+  const contents = new Map<string | undefined, FileContent>();
+  return async (path) => {
+    const content =
+      contents.get(path) ??
+      (path === undefined ? await readStandardInput(io.stdin) : readDisk(path, 'named'));
+    contents.set(path, content);
+    return content;
+  };
 }
 
 function isAsSevere(severity: Severity, limit: Severity): boolean {

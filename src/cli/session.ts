@@ -27,8 +27,8 @@ export interface Session extends Pick<Invocation, 'words' | 'options'> {
   readonly io: CliIo;
   /** For stdout. */
   readonly colours: Colours;
-  /** The content of standard input, which is read only once. */
-  standardInput(): Promise<FileContent>;
+  /** The content of a file, without a path of standard input. A pipe gives it only once, and a command may translate twice. */
+  readOnce(path: string | undefined): Promise<FileContent>;
 }
 
 export const exitCodes = {

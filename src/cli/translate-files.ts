@@ -38,7 +38,7 @@ interface GivenInput {
 
 /** Opens the files that the arguments name, or reports why that is not possible. */
 export async function givenInput(request: TranslationRequest): Promise<GivenInput | CommandResult> {
-  const { words, options: wishes, onlyName, aliases, former, io, standardInput } = request;
+  const { words, options: wishes, onlyName, aliases, former, io, readOnce } = request;
   const { cwd } = io;
   const inputs = resolveInputs({ words, cwd, nodes: wishes.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
@@ -47,8 +47,8 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
   const given = new Map<string, GivenFile>();
   for (const [path, absolute] of files) {
     const file =
-      absolute === undefined
-        ? { content: await standardInput() }
+      absolute === undefined || statusOf(absolute)?.isFIFO()
+        ? { content: await readOnce(absolute) }
         : { path: absolute, remedy: meantInstead(absolute, cwd) };
     given.set(shownAs(path), file);
   }
@@ -102,7 +102,7 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { cwd } = request.io;
   const { companion: wish, bystander } = request.options;
   const passedOver = wish === undefined ? companionsNotRead(configurations, root, cwd) : [];
-  const read = await readCompanionFile(wish, root, cwd);
+  const read = await readCompanionFile(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
   const diagnostics = [...translation.diagnostics, ...passedOver];

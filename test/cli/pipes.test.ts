@@ -1,0 +1,32 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { configuration, useWorkplace } from './cli-run.ts';
+
+const { write, path, kp2pcm } = useWorkplace();
+
+/** Runs kp2pcm with a text in `pipe`. As with <(…), whoever opens that again finds it empty. */
+function withPipe(text: string, argv: readonly string[]) {
+  write({ text });
+  execFileSync('mkfifo', [path('pipe')]);
+  const writer = spawn('sh', ['-c', 'cat text > pipe; while :; do : > pipe; done'], { cwd: path() });
+  return kp2pcm(argv).finally(() => writer.kill());
+}
+
+test('a line that the page would cut is refused, also if it comes through a pipe', async () => {
+  const long = configuration(150, `# ${'x'.repeat(2000)}\n`);
+  const { exitCode, stderr } = await withPipe(long, ['page', 'lb1=pipe']);
+  expect(stderr).toContain('error[KP460]: pipe has a line of more than 2000 characters');
+  expect(exitCode).toBe(2);
+});
+
+test('both sides of a comparison have the settings that come through a pipe', async () => {
+  write({ 'lb1.conf': configuration(150) });
+  const argv = ['diff', '--companion', 'pipe', 'lb1.conf', 'lb1.conf'];
+  expect(await withPipe('cluster: { name: web }', argv)).toMatchObject({ exitCode: 0 });
+});
+
+test('the error of an old side that comes through a pipe is about its text', async () => {
+  write({ 'lb1.conf': configuration(150) });
+  const { stderr } = await withPipe('# vrrp_instance VI_1 {\n', ['diff', 'lb1=pipe', 'lb1=lb1.conf']);
+  expect(stderr).toContain('Its vrrp_instance on line 1 is a comment.');
+});
