@@ -7,7 +7,7 @@ import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
 import { diskFileTree, type GivenFile, namesIn, statusOf } from './disk-file-tree.ts';
 import { companionsNotRead, readCompanionFile, resolveInputs } from './inputs.ts';
-import { commandForms } from './parse-arguments.ts';
+import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
 export interface TranslationRequest extends Session {
@@ -16,11 +16,12 @@ export interface TranslationRequest extends Session {
   /** Other names for the given files, by their path in the tree: for a comparison, where both sides should look the same. */
   readonly aliases?: ReadonlyMap<string, string>;
   /** See `TranslateOptions`. */
-  readonly former?: ReadonlyMap<string, AddressForm>;
+  readonly former?: ReadonlyMap<string, AddressForm> | undefined;
 }
 
-/** A translation of files. */
-export interface TranslatedFiles extends Required<Translation> {
+interface TranslatedFiles extends Required<Translation> {
+  /** Its files have been read: a pipe gives its text only once. */
+  readonly input: TranslateInput;
   readonly pathOf: (file: string) => string;
 }
 
@@ -37,7 +38,7 @@ interface GivenInput {
 
 /** Opens the files that the arguments name, or reports why that is not possible. */
 export async function givenInput(request: TranslationRequest): Promise<GivenInput | CommandResult> {
-  const { words, options: wishes, onlyName, aliases, former, io, standardInput } = request;
+  const { words, options: wishes, onlyName, aliases, former, io, readOnce } = request;
   const { cwd } = io;
   const inputs = resolveInputs({ words, cwd, nodes: wishes.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
@@ -46,8 +47,8 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
   const given = new Map<string, GivenFile>();
   for (const [path, absolute] of files) {
     const file =
-      absolute === undefined
-        ? { content: await standardInput() }
+      absolute === undefined || statusOf(absolute)?.isFIFO()
+        ? { content: await readOnce(absolute) }
         : { path: absolute, remedy: meantInstead(absolute, cwd) };
     given.set(shownAs(path), file);
   }
@@ -89,8 +90,7 @@ function meantInstead(path: string, cwd: string): string | undefined {
   const near =
     names.find((name) => [wanted, `${wanted}.conf`].includes(name.toLowerCase())) ??
     similarWord(basename(path), names);
-  const meant =
-    near === undefined ? similarWord(basename(path), Object.keys(commandForms)) : posix.join(directory, near);
+  const meant = near === undefined ? similarWord(basename(path), commandNames) : posix.join(directory, near);
   return meant === undefined ? undefined : `did you mean ${meant}?`;
 }
 
@@ -102,13 +102,13 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
   const { cwd } = request.io;
   const { companion: wish, bystander } = request.options;
   const passedOver = wish === undefined ? companionsNotRead(configurations, root, cwd) : [];
-  const read = await readCompanionFile(wish, root, cwd);
-  const translation = translateGiven(input, { read, bystander }, request.core.translate);
+  const read = await readCompanionFile(request, root);
+  const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
   const diagnostics = [...translation.diagnostics, ...passedOver];
   const pathOf = (file: string) => (file === read?.name ? pathFrom(cwd, read.path) : given.pathOf(file));
   return plan
-    ? { plan, elections, diagnostics, sources, pathOf }
+    ? { input, plan, elections, diagnostics, sources, pathOf }
     : { exitCode: exitCodes.notTranslatable, diagnostics, sources, pathOf };
 }
 
