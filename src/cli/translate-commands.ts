@@ -195,7 +195,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
       diagnostics: [
         report(useFindings.bundleDiffers, {
           summary: `the files in '${output}' have the line ends of Windows, with which no script runs`,
-          detail: 'Git changes them where autocrlf is set.',
+          detail: 'Git changes them where core.autocrlf is set.',
           help: `write "* text eol=lf" to ${join(output, '.gitattributes')}, and the directory again with -o`,
         }),
       ],
