@@ -7,11 +7,11 @@ type Truth = boolean | undefined;
 const not = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
 const both = (one: Truth, other: Truth): Truth =>
   one === false || other === false ? false : one === undefined || other === undefined ? undefined : true;
+const either = (one: Truth, other: Truth): Truth => not(both(not(one), not(other)));
 
 /** An `if`, a `case` or a group in braces that has begun. */
 interface Block {
-  readonly kind: 'if' | 'case' | 'group';
-  /** What `case` compares. */
+  /** What `case` compares; the others have none. */
   readonly subject?: string;
   /** Whether the branch runs. */
   runs: Truth;
@@ -90,20 +90,19 @@ class Run {
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
     if (!block || whole === undefined || label === undefined) return text;
     const matches = label.split('|').map((pattern) => isLike(block.subject ?? '', this.replaced(pattern)));
-    const isOne: Truth = matches.includes(true) ? true : matches.includes(undefined) ? undefined : false;
-    this.branch(block, isOne);
+    this.branch(block, matches.reduce(either));
     block.isBetween = false;
     return text.slice(whole.length);
   }
 
   private branch(block: Block, condition: Truth): void {
     block.runs = both(not(block.earlier), condition);
-    block.earlier = not(both(not(block.earlier), not(condition)));
+    block.earlier = either(block.earlier, condition);
   }
 
   private endBranch(): void {
     const block = this.blocks.at(-1);
-    if (block?.kind === 'case') Object.assign(block, { runs: false, isBetween: true });
+    if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
 
   private command(text: string, joint: string, line: number): void {
@@ -112,24 +111,20 @@ class Run {
     if (/^(?:fi|esac|\})$/.test(first)) this.blocks.pop();
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
-      this.blocks.push({ kind: 'case', subject, runs: false, earlier: false, isBetween: true });
-      const behind = this.afterLabel(rest);
-      if (behind !== '') this.command(behind, ';', line);
+      this.blocks.push({ subject, runs: false, earlier: false, isBetween: true });
+      this.command(this.afterLabel(rest), ';', line);
     } else if (first === '{') {
-      this.blocks.push({ kind: 'group', runs: this.isNext(joint), earlier: false });
+      this.blocks.push({ runs: this.isNext(joint), earlier: false });
       this.command(more, ';', line);
     } else if (first === 'if') {
-      this.blocks.push({ kind: 'if', runs: true, earlier: false });
+      this.blocks.push({ runs: true, earlier: false });
       this.command(more, ';', line);
     } else if (first === 'elif' && top) {
       top.runs = not(top.earlier);
       this.command(more, ';', line);
-    } else if (first === 'then' && top) {
-      this.branch(top, this.status);
-      if (more !== '') this.command(more, ';', line);
-    } else if (first === 'else' && top) {
-      this.branch(top, true);
-      if (more !== '') this.command(more, ';', line);
+    } else if (/^(?:then|else)$/.test(first) && top) {
+      this.branch(top, first === 'then' ? this.status : true);
+      this.command(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
       this.command(more, joint, line);
       if (first === '!') this.status = not(this.status);
@@ -157,7 +152,7 @@ class Run {
     if (needs === false) return;
     const truth = comparisonIn(text);
     if (joint === '&&') this.status = both(this.status, truth);
-    else if (joint === '||') this.status = not(both(not(this.status), not(truth)));
+    else if (joint === '||') this.status = either(this.status, truth);
     else this.status = truth;
   }
 

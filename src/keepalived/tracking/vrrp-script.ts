@@ -191,7 +191,8 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     });
     return undefined;
   }
-  const readInterval = isAtLeast(log.release, '2.3.2') ? readDecimalInterval(log) : readWholeInterval;
+  const readInterval = (line: BoundDirective) =>
+    isAtLeast(log.release, '2.3.2') ? readDecimalInterval(line, log.release) : readWholeInterval(line);
   const intervalMs = log.last(block, 'interval', 1000, readInterval).value;
   const timeoutMs = log.last(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
@@ -226,7 +227,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     timeoutMs: timeoutMs || intervalMs,
     rise: log.last(block, 'rise', 1, readCount).value,
     fall: log.last(block, 'fall', 1, readCount).value,
-    weight: log.last(block, 'weight', 0, readDefinedWeight(log)).value,
+    weight: log.last(block, 'weight', 0, (line) => readDefinedWeight(line, log)).value,
     // Once set, it stays, whatever a later weight line says.
     reverse:
       isAtLeast(log.release, '2.0.18') &&
@@ -327,30 +328,26 @@ function readWholeInterval(bound: BoundDirective): Reading<number> {
 }
 
 /** From 2.3.2 on a decimal number of seconds, in steps of a millisecond. */
-function readDecimalInterval(log: ReadingLog) {
-  return (bound: BoundDirective): Reading<number> => {
-    const reading = readSecondsWordMs(argumentOf(bound), 0, 4_294_000, log.release, 3);
-    // 0 becomes 1, as it always did.
-    if ('value' in reading) return reading.value === 0 ? noInterval : reading;
-    return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
-  };
+function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
+  const reading = readSecondsWordMs(argumentOf(bound), 0, 4_294_000, release, 3);
+  // 0 becomes 1, as it always did.
+  if ('value' in reading) return reading.value === 0 ? noInterval : reading;
+  return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
 }
 
 /** An out-of-range weight is reported and used anyway. */
-function readDefinedWeight(log: ReadingLog) {
-  return (bound: BoundDirective): Reading<number> => {
-    const text = argumentOf(bound);
-    const reading = readLeadingWhole(text, -2_147_483_648, 2_147_483_647);
-    const weight = usedValue(reading);
-    const [low, high] = allowed(bound);
-    if (weight !== undefined && (weight < low || weight > high)) {
-      log.warn(keepalivedFindings.valueNotUsed, {
-        summary: `weight ${text} is outside ${low} to ${high}`,
-        detail: 'Keepalived reports it and uses it anyway.',
-        at: argumentSpan(bound),
-        help: `give a weight from ${low} to ${high}`,
-      });
-    }
-    return reading;
-  };
+function readDefinedWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
+  const text = argumentOf(bound);
+  const reading = readLeadingWhole(text, -2_147_483_648, 2_147_483_647);
+  const weight = usedValue(reading);
+  const [low, high] = allowed(bound);
+  if (weight !== undefined && (weight < low || weight > high)) {
+    log.warn(keepalivedFindings.valueNotUsed, {
+      summary: `weight ${text} is outside ${low} to ${high}`,
+      detail: 'Keepalived reports it and uses it anyway.',
+      at: argumentSpan(bound),
+      help: `give a weight from ${low} to ${high}`,
+    });
+  }
+  return reading;
 }
