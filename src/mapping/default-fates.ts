@@ -1,17 +1,14 @@
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
-import {
-  type Fate,
-  type FateInWords,
-  type FateKind,
-  fateKinds,
-  type PlanInstance,
-  type Resource,
-} from '../plan/plan.ts';
+import { type Fate, type FateInWords, type FateKind, fateKinds, type PlanBody } from '../plan/plan.ts';
 import { checkerFilePath } from './lvs/checker-unit.ts';
 
+/** The entry of the table below for a notify script. */
+const notifyScript = (when: string, also = 'approximate manual') =>
+  `equivalent: Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify runs it for the group that the instance becomes, also for one without addresses.\n    also: ${also}`;
+
 /**
- * How a keyword is translated if no rule handles its line, in words for the administrator of the cluster. Each subject has
- * a table of its own below: lines with `block: keywords`, or with keywords alone outside any block, and below them
+ * How a keyword is translated if no rule handles its line, in words for the administrator of the cluster. Under the
+ * heading of each subject are lines with `block: keywords`, or with keywords alone outside any block, and below them
  *
  *     fate: what it did in Keepalived, and what that means after the migration
  *     workaround: what to do manually, or against the difference; only if something is lost
@@ -20,9 +17,8 @@ import { checkerFilePath } from './lvs/checker-unit.ts';
  * each in one line, sentences with a full stop, commands in backquotes. Keywords that stand a second time, with `also`
  * alone, have the words of the first.
  */
-type DefaultFate = FateInWords;
-
-const addressesDefaultFates = `
+const table = `
+# Addresses
 global_defs: vrrp_garp_master_delay
 vrrp_instance: garp_master_delay
     approximate: Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce an address when it starts, within a second (IPaddr2 with 10 ARP packets), and do not repeat it.
@@ -70,9 +66,8 @@ vrrp_instance: virtual_ipaddress_excluded
     also: exact approximate manual not-needed
 vrrp_instance: no_virtual_ipaddress
     not-needed: It said that the instance has no addresses on purpose. Pacemaker needs no such setting.
-`;
 
-export const clusterSettingsDefaultFates = `
+# The cluster
 use_pid_dir
     not-needed: It put pid files into a directory of their own. systemd keeps track of the cluster daemons.
 instance
@@ -145,9 +140,8 @@ vrrp_instance: kernel_rx_buf_size
     not-needed: It set the size of the receive buffer for adverts. The cluster sends no adverts.
 vrrp_instance: authentication auth_hmac
     not-needed: It authenticated adverts. Corosync encrypts and authenticates all its packets with a key that pcs creates, so the old password is not carried over.
-`;
 
-const lvsDefaultFates = `
+# Virtual servers
 net_namespace_ipvs SSL
 global_defs: checker_process_name lvs_process_name checker_priority checker_no_swap checker_rt_priority
 global_defs: checker_cpu_affinity checker_rlimit_rttime checker_rlimit_rtime lvs_netlink_cmd_rcv_bufs
@@ -179,9 +173,8 @@ virtual_server_group virtual_server
 virtual_server: ha_suspend
     exact: Checks are suspended while the service address is not on this host. The kernel notifies the checker when Pacemaker adds or removes the address.
     also: approximate
-`;
 
-const networkDefaultFates = `
+# The network
 net_namespace
     manual: Keepalived ran inside this network namespace. Corosync, Pacemaker and its agents run outside, where IPaddr2 does not find the interface: the address starts on no node. migrate.sh does not find the addresses either, since its ssh sessions run outside, too.
     workaround: Move interfaces and addresses out of the namespace before the migration; then the scripts work as they are. Or stop Keepalived, run the whole cluster inside, with NetworkNamespacePath=/run/netns/blue in drop-ins of the units corosync, pacemaker and pcsd on every node, and load what \`--emit cib\` prints: agents, links and routes find the interfaces there. Or, with addresses alone, translate with \`--addresses single\` and add \`network_namespace=blue\` to each IPaddr2, where the agents of all nodes know that parameter, as those of resource-agents 4.12 do; the agent for links does not know namespaces, so leave out its clones and their rules.
@@ -248,29 +241,8 @@ vrrp_instance: no_accept
     manual: Keepalived dropped packets to the addresses with firewall rules, so that the host did not answer on them, but still forwarded packets. The agent ocf:kp2pcm:no-accept has the same rules for the groups of the plan; the host answers on an address that is in no group.
     workaround: If it must not, add a rule for each address to the firewall of every node, in the chain that has the rules for packets to the host, for example \`nft add rule inet filter input ip daddr 192.0.2.10 drop\` (\`ip6 daddr\` for IPv6), and make it permanent.
     also: equivalent not-needed
-`;
 
-/** When Keepalived ran each command. */
-const notifyScripts = {
-  notify_master: 'on becoming master',
-  notify_backup: 'on becoming backup',
-  notify_fault: 'on entering FAULT',
-  notify_stop: 'when Keepalived stopped',
-  notify: 'on every change of state, with the state as an argument',
-  notify_deleted: 'when a reload had removed the instance',
-};
-
-const ofScripts = Object.entries(notifyScripts).map(
-  ([
-    keyword,
-    when,
-  ]) => `${keyword === 'notify_deleted' ? '' : `vrrp_sync_group: ${keyword}\n`}vrrp_instance: ${keyword}
-    equivalent: Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify runs it for the group that the instance becomes, also for one without addresses.
-    also: approximate manual${keyword === 'notify_deleted' ? ' not-needed' : ''}
-`,
-);
-
-const notifyDefaultFates = `
+# Scripts, mail and other notifications
 global_defs: router_id
     not-needed: It named this host in mail and SNMP, and had no effect on addresses.
     also: equivalent approximate
@@ -325,11 +297,27 @@ global_defs: use_symlink_paths
 global_defs: set_supplementary_groups
     manual: It gave scripts all groups of their user. The kp2pcm agents give a script its user and that one group, so it cannot read a file that is readable only for another group.
     workaround: If a script needs another group, name that group after the user, or run the script as root and call the command with \`runuser -u monitor -- /usr/local/bin/check\`.
-${ofScripts.join('')}vrrp_instance: notify_master_rx_lower_pri
+vrrp_sync_group: notify_master
+vrrp_instance: notify_master
+    ${notifyScript('on becoming master')}
+vrrp_sync_group: notify_backup
+vrrp_instance: notify_backup
+    ${notifyScript('on becoming backup')}
+vrrp_sync_group: notify_fault
+vrrp_instance: notify_fault
+    ${notifyScript('on entering FAULT')}
+vrrp_sync_group: notify_stop
+vrrp_instance: notify_stop
+    ${notifyScript('when Keepalived stopped')}
+vrrp_sync_group: notify
+vrrp_instance: notify
+    ${notifyScript('on every change of state, with the state as an argument')}
+vrrp_instance: notify_deleted
+    ${notifyScript('when a reload had removed the instance', 'approximate manual not-needed')}
+vrrp_instance: notify_master_rx_lower_pri
     not-needed: Keepalived ran this command when a second master with a lower priority appeared. In the cluster a group is active on one node, and there are no adverts.
-`;
 
-const placementDefaultFates = `
+# The election
 global_defs: vrrp_startup_delay
     equivalent: Keepalived took part in no election for this time after its start, until a switch port or a service was ready. A drop-in for Pacemaker’s unit delays its start by the same time.
     also: not-needed
@@ -353,9 +341,8 @@ vrrp_instance: preempt_delay
 vrrp_instance: timer_expired_backup thread_timer_expired
     approximate: A master that had been delayed for too long became backup, since another node may have taken over. A node that does not respond within the token timeout loses its membership in the cluster, which has the same effect.
     workaround: Nothing needs doing unless a takeover is too slow or starts too early: then set \`token\` under \`cluster\` in kp2pcm.yaml and translate again. Below 400 ms, nodes that only pause for a moment are considered failed.
-`;
 
-const trackingDefaultFates = `
+# Tracked objects
 linkbeat_use_polling linkbeat_interfaces
 vrrp_instance: linkbeat_use_polling
     approximate: Keepalived asked the network card for its link state, for drivers that do not report it. The track agent knows what the kernel says.
@@ -430,7 +417,7 @@ vrrp_script: init_fail
 `;
 
 interface Entry {
-  readonly words: DefaultFate;
+  readonly words: FateInWords;
   /** Fates that rules give, with spaces between them. */
   readonly also: string;
 }
@@ -444,25 +431,15 @@ const unknownToKeepalived: Entry = {
 };
 
 const known = new Map<string, Entry>();
-for (const table of [
-  addressesDefaultFates,
-  clusterSettingsDefaultFates,
-  lvsDefaultFates,
-  networkDefaultFates,
-  notifyDefaultFates,
-  placementDefaultFates,
-  trackingDefaultFates,
-]) {
-  for (const [, heads = '', fate, reason, wayOut, also = ''] of table.matchAll(
-    /((?:^\S.*\n)+)(?: +(?!also)([\w-]+): (.+)\n)?(?: +workaround: (.+)\n)?(?: +also: (.+))?/gm,
-  )) {
-    const own = fate && ({ fate, reason, ...(wayOut !== undefined && { wayOut }) } as DefaultFate);
-    for (const [, block = '', keywords = ''] of heads.matchAll(/^(?:(\S+): )?(.+)$/gm))
-      for (const keyword of keywords.split(' ')) {
-        const path = block + (block && '/') + keyword;
-        known.set(path, { words: own || defaultFateOf(path.split('/')), also });
-      }
-  }
+for (const [, heads = '', fate, reason, wayOut, also = ''] of table.matchAll(
+  /((?:^\w.*\n)+)(?: +(?!also)([\w-]+): (.+)\n)?(?: +workaround: (.+)\n)?(?: +also: (.+))?/gm,
+)) {
+  const own = fate && ({ fate, reason, ...(wayOut !== undefined && { wayOut }) } as FateInWords);
+  for (const [, block = '', keywords = ''] of heads.matchAll(/^(?:(\S+): )?(.+)$/gm))
+    for (const keyword of keywords.split(' ')) {
+      const path = block + (block && '/') + keyword;
+      known.set(path, { words: own || defaultFateOf(path.split('/')), also });
+    }
 }
 
 /** The paths of all keywords with their own default fate. */
@@ -472,7 +449,7 @@ export const defaultFatePaths: readonly string[] = [...known.keys()];
  * `path` has the keywords from the root: `['vrrp_instance', 'garp_master_delay']`. Anything without its own entry, such as
  * an address in its block or a checker of a real server, takes the default fate of the block around it.
  */
-export function defaultFateOf(path: readonly string[]): DefaultFate {
+export function defaultFateOf(path: readonly string[]): FateInWords {
   return entryOf(path).words;
 }
 
@@ -509,7 +486,7 @@ export function isCheckerSetting(path: readonly string[]): boolean {
  */
 export function withPlanNames(
   fates: readonly Fate[],
-  { instances, resources }: { instances: readonly PlanInstance[]; resources: readonly Resource[] },
+  { instances, resources }: Pick<PlanBody, 'instances' | 'resources'>,
 ): Fate[] {
   const addresses = instances.flatMap((instance) => instance.addresses);
   const ipv4 = addresses.find(({ family }) => family === 'ipv4');
@@ -520,7 +497,6 @@ export function withPlanNames(
   const names: Readonly<Record<string, string | undefined>> = {
     'vip-192.0.2.10': address?.resource,
     '192.0.2.10': ipv4?.address,
-    'interface-eth0': link?.id,
     eth0: link?.attributes['interface'] ?? Object.values(address?.interfaces ?? {})[0],
     VI_1: instances[0]?.group,
   };

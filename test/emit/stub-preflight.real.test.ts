@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { clusterSettingsDefaultFates } from '../../src/mapping/default-fates.ts';
+import { defaultFateOf } from '../../src/mapping/default-fates.ts';
 import type { NeededScript, Plan, Primitive } from '../../src/plan/plan.ts';
 import { planOf } from '../docs/fixture-plans.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -119,8 +119,8 @@ esac\n`,
 });
 
 it('preflight says what explain says of vrf where Corosync gets an address in one, before there is a cluster', () => {
-  const [, reason = '', workaround = ''] =
-    /: vrf\n +manual: .*?\. (.*)\n +workaround: (.*)/.exec(clusterSettingsDefaultFates) ?? [];
+  const { reason: sentences, wayOut: workaround = '' } = defaultFateOf(['vrrp_instance', 'vrf']);
+  const reason = sentences.replace(/^.*?\. /, '');
   const world = worldOf(() => ({}));
   const [links] = /(?<=addr=)\S+/.exec(world.run('migrate.sh', ['--dry-run']).output) ?? [];
   expect(links).toBeDefined();
