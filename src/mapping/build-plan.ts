@@ -99,14 +99,14 @@ export function buildPlan(
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids, constraints };
   const made = rules.flatMap((rule) => {
     const parts = [rule.apply(context)].flat();
-    constraints.push(...parts.flatMap((part) => part.constraints ?? []));
+    constraints.push(...gathered(parts, 'constraints'));
     return parts.map((part) => ({ ...part, rule: rule.name }));
   });
   const value = planOf(context, made, readerLines.flat(), offers);
   return {
     value,
     diagnostics: [
-      ...made.flatMap(({ diagnostics = [] }) => diagnostics),
+      ...gathered(made, 'diagnostics'),
       ...(companion ? companionMessages(companion, context, value) : []),
       ...commandPasswords(cluster.configurations),
       ...uncarriedValues(value),
@@ -133,8 +133,8 @@ function planOf(
   const fatesByRule = made.flatMap(({ fates = [], rule }) => fates.map((fate) => ({ ...fate, rule })));
   const settled = settleFates(cluster.configurations, readerLines, fatesByRule);
   const fates = withPlanNames(settled, { instances, resources });
-  const balancers = made.flatMap((contribution) => contribution.balancers ?? []);
-  const followed = made.flatMap((contribution) => contribution.followed ?? []);
+  const balancers = gathered(made, 'balancers');
+  const followed = gathered(made, 'followed');
   const scripts = neededScripts(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
@@ -143,33 +143,41 @@ function planOf(
     nodes: planNodes(cluster, options),
     cluster: clusterSettings(made),
     instances,
-    properties: made.flatMap(({ properties = [] }) => properties),
+    properties: gathered(made, 'properties'),
     resources,
     constraints: distinctRuleIds(constraints, resources),
-    colocations: made.flatMap(({ colocations = [] }) => colocations),
-    orders: [...made.flatMap((contribution) => contribution.orders ?? []), ...orders],
+    colocations: gathered(made, 'colocations'),
+    orders: [...gathered(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: made.flatMap(({ fencingLevels = [] }) => fencingLevels),
-    alerts: made.flatMap(({ alerts = [] }) => alerts),
+    fencingLevels: gathered(made, 'fencingLevels'),
+    alerts: gathered(made, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: made.flatMap(({ secrets = [] }) => secrets),
+    secrets: gathered(made, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: filesOf(made),
-    manualSteps: [...made.flatMap(({ manualSteps = [] }) => manualSteps), ...manualStepsOf(fates)],
+    manualSteps: [...gathered(made, 'manualSteps'), ...manualStepsOf(fates)],
     fates,
   };
+}
+
+/** What all rules have added to one list, in their order. */
+function gathered<Name extends Exclude<keyof Contribution, 'cluster'>>(
+  made: readonly Contribution[],
+  name: Name,
+) {
+  return made.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
 }
 
 function companionMessages(
   companion: Companion,
   { cluster, groups }: RuleContext,
-  { nodes, resources }: PlanBody,
+  plan: PlanBody,
 ): Diagnostic[] {
   return [
-    ...checkNames(companion, { nodes: nodes.map(({ name }) => name), groups, resources }),
+    ...checkNames(companion, groups, plan),
     ...checkNodeAddresses(companion, cluster),
-    ...checkLinks(companion, nodes),
+    ...checkLinks(companion, plan.nodes),
     ...checkServices(companion, groups),
   ];
 }
@@ -214,36 +222,27 @@ function clusterSettings(made: readonly Contribution[]): ClusterSettings {
  * without it a restart on one node would restart what depends on it on all.
  */
 function completeGroups(made: readonly Contribution[]): Resource[] {
-  const groupOf = ({ group }: { readonly group: string }) => group;
-  const groupMeta = groupedBy(
-    made.flatMap((contribution) => contribution.groupMeta ?? []),
-    groupOf,
-  );
-  const joining = groupedBy(
-    made.flatMap((contribution) => contribution.groupMembers ?? []),
-    groupOf,
-  );
+  const groupMeta = groupedBy(gathered(made, 'groupMeta'), ({ group }) => group);
+  const joining = groupedBy(gathered(made, 'groupMembers'), ({ group }) => group);
   const needed = new Set(
     made.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return made
-    .flatMap(({ resources = [] }) => resources)
-    .map((resource) => {
-      if (resource.kind === 'clone' && needed.has(resource.id))
-        return { ...resource, meta: { interleave: 'true', ...resource.meta } };
-      if (resource.kind !== 'group') return resource;
-      const members = memberPlaces.flatMap((place) => [
-        ...(place === 'addresses' ? resource.members : []),
-        ...(joining.get(resource.id) ?? []).flatMap((addition) =>
-          addition.place === place ? addition.members : [],
-        ),
-      ]);
-      const more = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
-      return { ...resource, members, meta: Object.assign({}, ...more, resource.meta) };
-    });
+  return gathered(made, 'resources').map((resource) => {
+    if (resource.kind === 'clone' && needed.has(resource.id))
+      return { ...resource, meta: { interleave: 'true', ...resource.meta } };
+    if (resource.kind !== 'group') return resource;
+    const members = memberPlaces.flatMap((place) => [
+      ...(place === 'addresses' ? resource.members : []),
+      ...(joining.get(resource.id) ?? []).flatMap((addition) =>
+        addition.place === place ? addition.members : [],
+      ),
+    ]);
+    const more = (groupMeta.get(resource.id) ?? []).map(({ meta }) => meta);
+    return { ...resource, members, meta: Object.assign({}, ...more, resource.meta) };
+  });
 }
 
 function planInstance(group: MovingGroup): PlanInstance {

@@ -239,15 +239,16 @@ const purposes: Readonly<Record<AgentName, string>> = {
   vmac: 'agent for interfaces with a virtual MAC address',
 };
 
-/** The file of an agent that a migration installs. */
-function agentFile(name: AgentName): PlanFile {
-  return { path: agentPath(name), mode: '0755', content: agentText[name], why: purposes[name] };
-}
-
 /** The files that an agent needs, its own last. */
 export function agentFiles(name: AgentName): PlanFile[] {
   const behind = agentBehind(name);
-  return [...(behind ? agentFiles(behind) : []), agentFile(name)];
+  const own: PlanFile = {
+    path: agentPath(name),
+    mode: '0755',
+    content: agentText[name],
+    why: purposes[name],
+  };
+  return [...(behind ? agentFiles(behind) : []), own];
 }
 
 /** The files of the kp2pcm agents that these resources use. */

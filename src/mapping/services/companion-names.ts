@@ -5,7 +5,7 @@ import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
-import type { Resource } from '../../plan/plan.ts';
+import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 
 /** The group that an instance, or a sync group, has become. */
@@ -23,21 +23,18 @@ export function neededByGroup(neededBy: readonly NeededBy[], groups: readonly Mo
   );
 }
 
-/** What a companion file may name. */
-interface Known {
-  readonly nodes: readonly string[];
-  readonly groups: readonly MovingGroup[];
-  /** All resources of the plan, with the services and devices. */
-  readonly resources: readonly Resource[];
-}
-
 /** Names in the companion file that do not exist, and names that are used twice. */
-export function checkNames(companion: Companion, { nodes, groups, resources }: Known): Diagnostic[] {
+export function checkNames(
+  companion: Companion,
+  groups: readonly MovingGroup[],
+  plan: PlanBody,
+): Diagnostic[] {
   const { services } = companion;
   const { devices, levels } =
     companion.fencing?.kind === 'devices' ? companion.fencing : { devices: [], levels: [] };
   const names = groups.flatMap(({ source }) => [source.name, ...source.instances.map(({ name }) => name)]);
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
+  const nodes = plan.nodes.map(({ name }) => name);
   const deviceNames = devices.map(({ name }) => name.value);
   return [
     ...[
@@ -55,7 +52,7 @@ export function checkNames(companion: Companion, { nodes, groups, resources }: K
         ...neededTwice(place.neededBy, groups),
       ];
     }),
-    ...namesTaken([...devices, ...services], groups, resources),
+    ...namesTaken([...devices, ...services], groups, plan.resources),
   ];
 }
 
