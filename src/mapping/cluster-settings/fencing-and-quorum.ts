@@ -233,7 +233,7 @@ export const quorum: Rule = {
 
 type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
-function isFenced({ options }: RuleContext): boolean {
+export function isFenced({ options }: RuleContext): boolean {
   return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
 }
 

@@ -7,7 +7,7 @@ import { spanOfPlace } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { groupNamed, neededByGroup } from './companion-names.ts';
 
-export function unitsOfService({ what }: Service): string[] {
+function unitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
   const names = { nfs: 'nfsserver', ganesha: 'nfs-ganesha', nginx: 'nginx' };
   return unitsOfAgent(what.kind === 'agent' ? what.agent.value : names[what.kind]);
@@ -38,7 +38,7 @@ const wrappers: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Services of the plan whose failure Pacemaker may not notice. */
-export function unitsWithoutProcess({ resources }: Pick<PlanBody, 'resources'>): Diagnostic[] {
+export function unitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
     const [, unit = ''] = /^systemd:(.+?)(?:\.service)?$/.exec(agent) ?? [];

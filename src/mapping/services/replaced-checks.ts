@@ -5,15 +5,14 @@ import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { fateInWords } from '../../plan/plan.ts';
 import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+import type { Rule } from '../rule.ts';
 import { entryLineFates, fatesOfDefinition } from '../tracking/check-rule.ts';
 import { circlesIn } from './companion-checks.ts';
 import { serviceInWords } from './placed-service.ts';
 import { colocationsWith, runService } from './service.ts';
-import { type AskedService, keyOf, scriptFilesOf } from './settled-services.ts';
+import { type AskedService, keyOf, type SettledServices, scriptFilesOf } from './settled-services.ts';
 
 interface ServiceWords {
-  /** Of the resource. */
   readonly id: string;
   readonly unit: string;
   /** What replaces the weight. */
@@ -169,9 +168,7 @@ export const memberCheck: Rule = {
     'a check that only asks for a service which the cluster runs with the same addresses is not used there: the cluster monitors the service',
   apply({ services: { asked, gone } }) {
     const distant = asked.filter(({ becomes }) => becomes === 'distant');
-    const needed = new Set(
-      asked.flatMap((object) => (object.becomes === 'needed-by' ? [keyOf(object)] : [])),
-    );
+    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(keyOf));
     return [
       ...asked
         .filter(({ becomes }) => becomes === 'member')
@@ -300,7 +297,7 @@ function leftAlone({
   why,
   tracked,
   definitions,
-}: RuleContext['services']['staying'][number]): Diagnostic {
+}: SettledServices['staying'][number]): Diagnostic {
   const hiding = tracked.map(({ group }) => ({ own: group.source.name, files: scriptFilesOf(group) }));
   const [told] = why === 'told' ? hiding.filter(({ files }) => files.length > 0) : [];
   const { detail, help } = {

@@ -1,7 +1,6 @@
 import { type Diagnostic, type Finding, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
-import type { Service } from '../../companion/services.ts';
 import type { ActingScript, NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { ManualStep } from '../../plan/plan.ts';
@@ -10,7 +9,7 @@ import { type Contribution, fatesOf, nodesInWords, placesOf, type RuleFate } fro
 import { pacemakerFindings } from '../findings.ts';
 import { lineOf } from '../placement/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { serviceInWords, unitsOfService } from './placed-service.ts';
+import { type PlacedService, serviceInWords } from './placed-service.ts';
 import { runService } from './service.ts';
 import { buildResources } from './service-resources.ts';
 import { type CalledService, scriptFilesOf, scriptsOf } from './settled-services.ts';
@@ -31,13 +30,8 @@ export const notifiedService: Rule = {
 };
 
 /** The fate of a script that is replaced by a service of the cluster. */
-function scriptFate({
-  script: { event, from },
-  call,
-  service,
-  group,
-  stopsInBackup,
-}: CalledService): RuleFate[] {
+function scriptFate({ script, call, service, group, stopsInBackup }: CalledService): RuleFate[] {
+  const { event, from } = script;
   const is = `${serviceInWords(service)} is the service that it`;
   const stopped = `${is} stopped: the cluster stops it when the addresses of ${group.id} leave the node.`;
   const started = `${is} started: the cluster starts it where the addresses of ${group.id} are, and restarts it when it fails.`;
@@ -134,23 +128,16 @@ export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
     'a notify script that may manage what a service of kp2pcm.yaml manages is run unchanged, with a warning',
-  apply({ groups, options, services: { all } }) {
-    const services = (options.companion?.services ?? []).map((service) => ({
-      service,
-      words: wordsOf(service),
-    }));
+  apply({ groups, services: { all } }) {
+    const services = all.flatMap((service) => (service.found ? [] : [{ service, words: wordsOf(service) }]));
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
     return groups.map((group): Contribution => {
       // Scripts that only start or stop a service are handled by other rules.
       const scripts = scriptsOf(group).flatMap(({ script, call }) => (call ? [] : [script]));
       const named = scripts.flatMap((script) => {
-        const own = new Set(
-          script.argv
-            .join(' ')
-            .split(/[\s'"`;&|()<>=]+/)
-            .map(plainWord),
-        );
+        const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
+        const own = new Set(written.map(plainWord));
         return services.flatMap(({ service, words }) => {
           const word = words.find((candidate) => own.has(candidate));
           return word === undefined ? [] : [{ script, word, service }];
@@ -176,7 +163,7 @@ export const serviceInScript: Rule = {
 interface Named {
   readonly script: NotifyScript;
   readonly word: string;
-  readonly service: Service;
+  readonly service: PlacedService;
 }
 
 function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Named, ...Named[]]): Diagnostic {
@@ -198,11 +185,11 @@ function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Nam
 }
 
 /** The names of a service, and its devices and directories. */
-function wordsOf(service: Service): string[] {
+function wordsOf(service: PlacedService): string[] {
   const paths = buildResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
     .flatMap((word) => (word?.startsWith('/') ? plainWord(word) : []));
-  return [...unitsOfService(service).map(plainWord), ...paths, ...paths.map(mountUnit)];
+  return [...service.units.map(plainWord), ...paths, ...paths.map(mountUnit)];
 }
 
 /** As systemd-escape --path writes it. */

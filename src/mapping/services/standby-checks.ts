@@ -138,14 +138,10 @@ function tell(
         text: `${object.name} ${isGuess ? 'seems to ask' : 'asks'} for ${unit}`,
         ...(definition && { at: definition }),
       },
-      ...others.flatMap(
-        ({
-          node,
-          stopped: {
-            by: [at],
-          },
-        }) => (at && at !== by[0] ? [{ text: `${node} stops it here`, at }] : []),
-      ),
+      ...others.flatMap((other) => {
+        const [at] = other.stopped.by;
+        return at && at !== by[0] ? [{ text: `${other.node} stops it here`, at }] : [];
+      }),
     ],
     help: remains
       ? `let ${unit} run on every node, and remove this stop; or make it a service in kp2pcm.yaml with \`follows: ${name}\`, and remove ${object.name} and what starts and stops ${unit} in the scripts`
