@@ -9,10 +9,10 @@ import {
   walkBound,
 } from '../../keepalived/words/bound-directive.ts';
 import { readBoolean } from '../../keepalived/words/reading-log.ts';
-import type { Alert, FateInWords } from '../../plan/plan.ts';
+import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isCarried } from '../carried-values.ts';
 import { fatesInWords, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
-import { defaultFateOf } from '../default-fates.ts';
+import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
@@ -20,9 +20,9 @@ import { type NotifyOwner, notifyOwners } from './notify-owners.ts';
 
 type MailRecipient = ReturnType<typeof recipientsOf>[number];
 
-/** All lines of a node that shape its mail, entries included. */
-function mailLines(sender: NodeConfiguration): BoundDirective[] {
-  const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), 'router_id'];
+/** All lines of a node that shape its mail, entries included, and those of further keywords. */
+function mailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
+  const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
   return [...walkBound(globalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
 
@@ -61,13 +61,14 @@ function mailAcrossNodes(
   // An alert cannot identify a node whose name is assumed.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
+  const unnamed = sending.filter((sender) => !isNamed(sender));
   const seen = new Set<string>();
   const all = sending.flatMap(recipientsOf).filter(({ address }) => !seen.has(address) && seen.add(address));
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => lastWords(sender, keyword, count);
     // A node whose name is assumed can only use the common settings: so they are those of the first such node, if there is one.
-    const first = sending.find((sender) => !isNamed(sender)) ?? sending[0];
+    const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
     const own = differing.filter(isNamed).flatMap((sender) => [sender.node, joinArguments(wordsOf(sender))]);
@@ -95,7 +96,6 @@ function mailAcrossNodes(
           : [],
       ),
     );
-  const unnamed = sending.filter((sender) => !isNamed(sender));
   return {
     /** The recipients of all nodes, each once. */
     recipients,
@@ -134,6 +134,13 @@ function problemOf(address: string): string | undefined {
   return 'it is not one plain address, as a mail server expects';
 }
 
+const alertFile: PlanFile = {
+  path: mailAlertPath,
+  mode: '0755',
+  content: agentText.mail,
+  why: 'alert that sends mail at changes of state',
+};
+
 const name = 'mail';
 
 export const mail: Rule = {
@@ -157,17 +164,7 @@ export const mail: Rule = {
       owners.flatMap(({ members }) => members.map(({ configured }) => configured.directive)),
     );
     return {
-      ...(isSent && {
-        alerts: [buildAlert(context, owners, sending, mails)],
-        files: [
-          {
-            path: mailAlertPath,
-            mode: '0755',
-            content: agentText.mail,
-            why: 'alert that sends mail at changes of state',
-          },
-        ],
-      }),
+      ...(isSent && { alerts: [buildAlert(context, owners, sending, mails)], files: [alertFile] }),
       fates: cluster.configurations.flatMap((configuration) =>
         sends(configuration) ? sentFates(configuration, mails, followed) : unusedSettings(configuration),
       ),
@@ -273,7 +270,7 @@ function sentFates(
     fate: 'approximate',
     reason:
       'Pacemaker’s alert “mail” sends the mail from the node where the group starts (MASTER) or stops (BACKUP, FAULT, Stopping), one for each recipient. It sends none about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
-    wayOut: defaultFateOf(['vrrp_instance', 'smtp_alert']).wayOut ?? '',
+    wayOut: wayOutOf('vrrp_instance', 'smtp_alert'),
   } as const;
   return [
     ...alertLines(configuration).flatMap((line) =>
@@ -281,7 +278,7 @@ function sentFates(
         ? fatesInWords([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
         : noneSent(line),
     ),
-    ...mailLines(configuration).flatMap((line) =>
+    ...mailLines(configuration, 'router_id').flatMap((line) =>
       fatesInWords([line], nothing ?? settingFate(line, recipients, lost)),
     ),
   ];
@@ -321,14 +318,6 @@ function unusedSettings(configuration: NodeConfiguration): RuleFate[] {
   const rest = checks
     ? ' If Keepalived stays as the checker of real servers, it still uses these settings for mail about them.'
     : '';
-  const settings = [
-    'notification_email',
-    'notification_email_from',
-    'smtp_server',
-    'smtp_helo_name',
-    'no_email_faults',
-  ];
-  const lines = [...walkBound(globalLines(configuration, ...settings))].filter(({ verdict }) => !verdict);
   const asked = alertLines(configuration);
   const reason =
     asking(configuration).length > 0
@@ -337,7 +326,7 @@ function unusedSettings(configuration: NodeConfiguration): RuleFate[] {
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about its addresses.'
         : 'No instance asks for mail with smtp_alert, so Keepalived sent none about its addresses.';
   return [
-    ...fatesOf(lines, 'not-needed', `${reason}${rest}`),
+    ...fatesOf(mailLines(configuration), 'not-needed', `${reason}${rest}`),
     ...asked.flatMap((line) => (isOn(line) ? fatesOf([line], 'not-needed', reason) : noneSent(line))),
   ];
 }

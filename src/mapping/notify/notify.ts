@@ -2,7 +2,6 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn, type FailoverGroup } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
-import type { GlobalDefinitions } from '../../keepalived/global-settings.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { PlanFile } from '../../plan/plan.ts';
@@ -12,6 +11,7 @@ import { isRun } from '../addresses/moving-group.ts';
 import {
   type Contribution,
   clonedOn,
+  cloneOf,
   fatesOf,
   globalLines,
   ignoringFailures,
@@ -45,15 +45,12 @@ export const notify: Rule = {
       ...owners.map((owner) => buildNotify(owner, context)),
       ...owners.flatMap((owner) => cloudFindings(owner, context.options.companion)),
       { fates: unusedDeletions(owners, context) },
-      ...context.cluster.groups.filter((group) => !moving.has(group)).flatMap(notCarriedOver),
+      ...context.cluster.groups.filter((group) => !moving.has(group)).map(notCarriedOver),
     ];
   },
 };
 
-function buildNotify(
-  owner: NotifyOwner,
-  { cluster, ids, options, constraints: constraintsBefore }: RuleContext,
-): Contribution {
+function buildNotify(owner: NotifyOwner, { cluster, ids, options, constraints }: RuleContext): Contribution {
   const id = ids.take(`notify-${owner.name}`);
   const member = ids.take(`master-${owner.name}`);
   const { group } = owner;
@@ -62,7 +59,7 @@ function buildNotify(
   const scripts = primitive({
     id,
     agent: 'ocf:kp2pcm:notify',
-    attributes: notifyParameters(owner, cluster, constraintsBefore),
+    attributes: notifyParameters(owner, cluster, constraints),
     operations: ignoringFailures('5s'),
     origin: originOf(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
   });
@@ -73,16 +70,10 @@ function buildNotify(
     operations: ignoringFailures('10s'),
     origin: originOf(name, 'equivalent', `notifies ${id} when the group starts or stops on a node`, lines),
   });
-  const { resources, constraints } = clonedOn(
-    scripts,
-    group.nodes,
-    cluster,
-    (node) => `${node} does not configure ${owner.name}`,
-  );
   return {
-    resources: [...resources.slice(0, 1), messenger, ...resources.slice(1)],
+    ...clonedOn(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
+    resources: [scripts, messenger, cloneOf(scripts)],
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
-    constraints,
     fates: scriptFates(owner, id, options.companion),
   };
 }
@@ -134,33 +125,31 @@ const whens: Record<NotifyScript['event'], string> = {
 };
 
 /** Instances whose addresses are all in other groups: Pacemaker has no group that moves with them. */
-function notCarriedOver(group: FailoverGroup): Contribution[] {
+function notCarriedOver(group: FailoverGroup): Contribution {
   const instances = configuredIn(group);
   const configured = [...instances, ...group.syncGroups.map((syncGroup) => syncGroup.configured)];
   const lines = configured.flatMap(({ notifyScripts }) =>
     notifyScripts.filter(isRun).map(({ from }) => from),
   );
   const [first] = lines;
-  if (!first) return [];
+  if (!first) return {};
   const detail = `The addresses of ${group.name} are in other groups, so no group in Pacemaker moves with it.`;
-  return [
-    {
-      fates: fatesOf(
-        [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
-        'manual',
-        `Nothing runs this command after the migration. ${detail}`,
-        'Make what must happen on one node at a time (a service, a mount, a route) a resource: systemd:NAME, or an agent. Make what only informs people an alert agent, which runs on every node as hacluster: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
-      ),
-      diagnostics: [
-        report(pacemakerFindings.notifyByHand, {
-          summary: `the notify scripts of ${group.name} are not carried over`,
-          detail,
-          at: first.directive.span,
-          help: 'see what the scripts do before the migration; the report lists what to do for each',
-        }),
-      ],
-    },
-  ];
+  return {
+    fates: fatesOf(
+      [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
+      'manual',
+      `Nothing runs this command after the migration. ${detail}`,
+      'Make what must happen on one node at a time (a service, a mount, a route) a resource: systemd:NAME, or an agent. Make what only informs people an alert agent, which runs on every node as hacluster: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+    ),
+    diagnostics: [
+      report(pacemakerFindings.notifyByHand, {
+        summary: `the notify scripts of ${group.name} are not carried over`,
+        detail,
+        at: first.directive.span,
+        help: 'see what the scripts do before the migration; the report lists what to do for each',
+      }),
+    ],
+  };
 }
 
 const fifoRuleName = 'notify-fifo';
@@ -202,12 +191,8 @@ function buildFifo(
   const [{ attributes, path }] = variant;
   const id = ids.take(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap(({ configuration }) => linesOf(configuration));
-  const origin = originOf(
-    fifoRuleName,
-    'equivalent',
-    `creates the FIFO ${path} and starts its reader`,
-    lines,
-  );
+  const why = `creates the FIFO ${path} and starts its reader`;
+  const origin = originOf(fifoRuleName, 'equivalent', why, lines);
   const agent = primitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A peer whose configuration is not known runs it too.
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
@@ -308,11 +293,8 @@ function delayFates({ globals }: NodeConfiguration): RuleFate[] {
 }
 
 /** The leading `-` of the setting ignores failures of the script: Keepalived only logs them. */
-function commandLine({
-  argv,
-  user,
-  timeoutSeconds,
-}: NonNullable<GlobalDefinitions['startupScript']>): string {
+function commandLine(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
+  const { argv, user, timeoutSeconds } = script;
   const account = user && [
     ...['/usr/sbin/runuser', '-u', user.user],
     ...(user.group === undefined ? [] : ['-g', user.group]),
