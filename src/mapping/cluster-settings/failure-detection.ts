@@ -127,11 +127,6 @@ export function keepalivedFailoverMs(group: MovingGroup): number {
   return fastestBackup(group, masterDownMs);
 }
 
-/** What it takes on average: the master fails between two adverts, and the backups count from the last one. */
-function usualKeepalivedFailoverMs(group: MovingGroup): number {
-  return fastestBackup(group, (backup) => masterDownMs(backup) - backup.advertIntervalMs.value / 2);
-}
-
 function fastestBackup(group: MovingGroup, takeoverMs: (backup: VrrpInstance) => number): number {
   const times = group.source.instances.flatMap(({ members }) => {
     const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
@@ -146,18 +141,17 @@ function fastestBackup(group: MovingGroup, takeoverMs: (backup: VrrpInstance) =>
  * adverts needs that, but never slower than Keepalived's longest.
  */
 function tokenFor(groups: readonly MovingGroup[]): number {
-  const least = (timeMs: (group: MovingGroup) => number) => Math.min(...groups.map(timeMs));
+  const least = (timeMs: (backup: VrrpInstance) => number) =>
+    Math.min(...groups.map((group) => fastestBackup(group, timeMs)));
   const stepsFor = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
-  const advertMs = least((group) => fastestBackup(group, ({ advertIntervalMs }) => advertIntervalMs.value));
+  const advertMs = least(({ advertIntervalMs }) => advertIntervalMs.value);
   const calm = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
-  const [usual, longest] = [
-    stepsFor(least(usualKeepalivedFailoverMs)),
-    stepsFor(least(keepalivedFailoverMs)),
-  ];
-  return Math.max(
-    shortestTokenMs,
-    tokenStepMs * Math.max(Math.round(usual), Math.min(calm, Math.floor(longest))),
+  // On average the master fails between two adverts, and the backups count from the last one.
+  const usual = Math.round(
+    stepsFor(least((backup) => masterDownMs(backup) - backup.advertIntervalMs.value / 2)),
   );
+  const longest = Math.floor(stepsFor(least(masterDownMs)));
+  return Math.max(shortestTokenMs, tokenStepMs * Math.max(usual, Math.min(calm, longest)));
 }
 
 const tokenStepMs = 50;

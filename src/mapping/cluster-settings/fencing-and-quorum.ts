@@ -1,5 +1,5 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
-import { fenceKinds, type QuorumPolicy } from '../../companion/choices.ts';
+import { fenceKinds } from '../../companion/choices.ts';
 import type { CompanionFencing, FenceDevice, FencedNode } from '../../companion/fencing.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Service } from '../../companion/services.ts';
@@ -26,10 +26,9 @@ export const fencing: Rule = {
       const why = 'a device of kp2pcm.yaml fences a node that stops responding before its addresses move';
       return { ...switched('devices', why, told.at), ...buildDevices(context, told) };
     }
-    const off = withoutFencing(context, told.at);
     const summary = '--fencing none leaves the fencing devices of kp2pcm.yaml out';
     const overruled = report(companionFindings.overruled, { summary, at: told.at });
-    return { ...off, diagnostics: [...(off.diagnostics ?? []), overruled] };
+    return { ...withoutFencing(context, told.at), diagnostics: [overruled] };
   },
 };
 
@@ -44,7 +43,13 @@ function switched(to: 'none' | 'devices', why: string, at: Span | undefined): Co
 function withoutFencing({ options }: RuleContext, said: Span | undefined): Contribution {
   const why = 'no fencing device is configured; with fencing on and no device, Pacemaker starts nothing';
   const byName = said !== undefined || options.fencing === 'none';
-  const unsafe = byName ? [] : (options.companion?.services ?? []).filter(holdsData);
+  const unsafe = (options.companion?.services ?? []).filter(holdsData);
+  const warning = report(pacemakerFindings.fencingOff, {
+    summary: 'the cluster is set up without fencing',
+    detail:
+      'Keepalived had none either. An isolated node may still have the addresses when another node has already taken them over.',
+    help: 'add fencing devices to kp2pcm.yaml, especially if data on shared disks depends on the addresses',
+  });
   const off = switched('none', why, said);
   const soon = 'a node that starts waits three seconds for the others, about as long as Keepalived';
   return {
@@ -63,20 +68,8 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
         from: [],
       },
     ],
-    diagnostics: [
-      // Who says it by name has decided.
-      ...(byName
-        ? []
-        : [
-            report(pacemakerFindings.fencingOff, {
-              summary: 'the cluster is set up without fencing',
-              detail:
-                'Keepalived had none either. An isolated node may still have the addresses when another node has already taken them over.',
-              help: 'add fencing devices to kp2pcm.yaml, especially if data on shared disks depends on the addresses',
-            }),
-          ]),
-      ...unsafe.map(dataWithoutFencing),
-    ],
+    // Who says it by name has decided.
+    diagnostics: byName ? [] : [warning, ...unsafe.map(dataWithoutFencing)],
   };
 }
 
@@ -216,20 +209,20 @@ export const quorum: Rule = {
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],
       diagnostics: [
         ...overruled('--quorum', chosen, told),
-        ...(policy === 'ignore' && isFenced(context)
-          ? [
-              report(pacemakerFindings.ignoredWithFencing, {
-                summary: 'no-quorum-policy=ignore, and fencing is on',
-                detail: 'When the nodes lose contact, the partitions fence each other.',
-                at,
-                help: 'leave the quorum policy out: with fencing it is stop',
-              }),
-            ]
-          : []),
+        ...(policy === 'ignore' && isFenced(context) ? [ignoredWithFencing(at)] : []),
       ],
     };
   },
 };
+
+function ignoredWithFencing(at: Span | undefined): Diagnostic {
+  return report(pacemakerFindings.ignoredWithFencing, {
+    summary: 'no-quorum-policy=ignore, and fencing is on',
+    detail: 'When the nodes lose contact, the partitions fence each other.',
+    at,
+    help: 'leave the quorum policy out: with fencing it is stop',
+  });
+}
 
 type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
@@ -237,19 +230,15 @@ export function isFenced({ options }: RuleContext): boolean {
   return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
 }
 
-const inEveryRelease = (policy: QuorumPolicy) => (policy === 'fence' ? 'suicide' : policy);
-
 function policyFor(context: RuleContext): Choice {
   const { cluster, options } = context;
-  if (options.quorum !== undefined)
-    return {
-      policy: inEveryRelease(options.quorum),
-      why: 'as chosen with --quorum',
-      fidelity: 'approximate',
-    };
   const told = options.companion?.cluster.quorum;
-  if (told)
-    return { policy: inEveryRelease(told.value), why: `as set in ${told.at.file}`, fidelity: 'approximate' };
+  const chosen = options.quorum ?? told?.value;
+  if (chosen !== undefined) {
+    const why = options.quorum === undefined ? `as set in ${told?.at.file}` : 'as chosen with --quorum';
+    // By the name that every release knows.
+    return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
+  }
   const areTwo = cluster.nodes.length <= 2;
   if (areTwo && !isFenced(context)) {
     const why = 'two nodes without fencing: one alone runs the addresses, at boot too, as with Keepalived';

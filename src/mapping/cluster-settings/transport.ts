@@ -1,9 +1,4 @@
-import {
-  type Diagnostic,
-  type Finding,
-  type ReportDetails,
-  report,
-} from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, type ReportDetails, report } from '../../../grammar/source/diagnostic.ts';
 import { copiedNodes } from '../../cluster/across-nodes.ts';
 import { mostLinks, movingAddresses, otherPeers, wrongSources } from '../../cluster/cluster-nodes.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
@@ -147,28 +142,30 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
   );
   return nodes.flatMap(({ name: { value: node }, addresses }) =>
     addresses.flatMap(({ value: text, at }) => {
-      const say = (finding: Finding, details: ReportDetails) => report(finding, { at, ...details });
       const address = parseIpAddress(text);
       const problem = address ? reservedFor(address) : notAnAddress(text);
       if (problem !== undefined)
-        return say(companionFindings.impossibleAddress, {
+        return report(companionFindings.impossibleAddress, {
           summary: `${text} ${problem}`,
+          at,
           ...withoutZeros(text),
         });
       if (!address) return [];
       const key = addressKey(address);
       const virtual = moving.get(key);
       if (virtual)
-        return say(companionFindings.movingAddress, {
+        return report(companionFindings.movingAddress, {
           summary: `${text} is a virtual address, which moves between the nodes`,
+          at,
           notes: [{ text: 'it is configured here', at: virtual.from.directive.span }],
           help: `give ${node} an address that stays on it`,
         });
       const owners = sources.filter((source) => source.key === key);
       const [other] = owners;
       if (!other || owners.some((owner) => owner.node === node)) return [];
-      return say(companionFindings.addressOfOther, {
+      return report(companionFindings.addressOfOther, {
         summary: `${text} is given for ${node}, but ${other.node} sends its adverts from it`,
+        at,
         notes: other.at && [{ text: `the configuration of ${other.node} has it here`, at: other.at }],
         help: 'give each node its own address',
       });

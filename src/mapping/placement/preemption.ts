@@ -21,12 +21,10 @@ export const preemption: Rule = {
       const mixture = exact ? undefined : mixtureIn(group, sticky);
       const atStart = takingAtStart(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
-      const reason = [
-        sticky
-          ? `Stickiness ${stickiness} of the group: it stays where it is when the preferred node returns.`
-          : 'Stickiness 0: the group goes back to the preferred node.',
-        ...(mixture ? [mixture.example] : []),
-      ];
+      const effect = sticky
+        ? `Stickiness ${stickiness} of the group: it stays where it is when the preferred node returns.`
+        : 'Stickiness 0: the group goes back to the preferred node.';
+      const reason = mixture ? [effect, mixture.example] : [effect];
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
         fates: configuredIn(group.source).flatMap((configured) => {

@@ -48,11 +48,8 @@ function membersThatPreempt(source: FailoverGroup, more = 0): MemberOf<VrrpInsta
   const members = membersOf(source);
   const nodes = [...groupedBy(members, ({ node }) => node)].map(([node, own]) => {
     const { lowest, highest } = adjustmentOn(effects, node);
-    return {
-      node,
-      highest,
-      least: lowest + Math.min(...own.map((instance) => instance.configured.priority.value)),
-    };
+    const least = lowest + Math.min(...own.map(({ configured }) => configured.priority.value));
+    return { node, highest, least };
   });
   const raises = new Map(nodes.map(({ node, highest }) => [node, highest]));
   return members.filter(({ node, configured }) => {
@@ -177,20 +174,14 @@ export const priority: Rule = {
       const preferences = scores.map((entry): Constraint => {
         const { node, score, instance } = entry;
         const from = [instance?.priority.from ?? lines[0]];
+        const fidelity = group.following ? 'equivalent' : instance ? 'exact' : 'approximate';
         return {
           kind: 'prefers',
           id: locationId(group.id, node, score),
           resource: group.id,
           node,
           score,
-          origin: group.following
-            ? originOf(
-                name,
-                'equivalent',
-                `the same on all nodes, since ${group.id} follows a resource`,
-                from,
-              )
-            : originOf(name, instance ? 'exact' : 'approximate', whyOf(entry), from),
+          origin: originOf(name, fidelity, whyOf(group, entry), from),
         };
       });
       const why = 'does not configure it: without this rule it would take over when the others fail';
@@ -208,7 +199,8 @@ export const priority: Rule = {
   },
 };
 
-function whyOf({ priority: given, score, instance }: NodeScore): string {
+function whyOf({ id, following }: MovingGroup, { priority: given, score, instance }: NodeScore): string {
+  if (following) return `the same on all nodes, since ${id} follows a resource`;
   if (!instance) return 'a peer without a file: the score follows from the state of the known node';
   if (given === score) return instance.priority.from ? `priority ${given}` : `priority ${given}, the default`;
   if (given === 255) return 'priority 255 owns the address: above all other scores, weights included';
