@@ -18,14 +18,7 @@ import { pacemakerFindings } from '../findings.ts';
 import { basesOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
-import {
-  type CheckKind,
-  checkRule,
-  entryLineFates,
-  exact,
-  notNeeded,
-  type WatchingAgent,
-} from './check-rule.ts';
+import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
 import {
   type Checks,
   checkKeyOf,
@@ -37,8 +30,8 @@ import {
   type Variant,
 } from './tracking.ts';
 
-/** How often Pacemaker asks whether the process that looks after everything tracked still answers. */
-const answering = '30s';
+const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
+const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const scoreUnlessOwn = (block: string) =>
   `The score of the location rule, unless the ${block} entry has its own weight.`;
@@ -61,7 +54,6 @@ const scripts: CheckKind<VrrpScript> = {
       timeout: String(timeoutMs / 1000),
       ...user,
     },
-    operations: answering,
     does: `runs vrrp_script ${name} and sets ${attribute}: 0 success, 1 failure`,
   }),
   fidelity: 'exact',
@@ -95,7 +87,6 @@ const links: CheckKind<Definition> = {
   agent: ({ name }, attribute) => ({
     agent: 'ocf:kp2pcm:track',
     attributes: { interface: name, name: attribute },
-    operations: answering,
     does: `looks after the link of ${name} and sets ${attribute}: 0 up, 1 down`,
   }),
   states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
@@ -121,7 +112,6 @@ const files: CheckKind<TrackedFile> = {
       ...(initial && { init: String(initial.value) }),
       ...(initial?.overwrite && { overwrite: 'true' }),
     },
-    operations: answering,
     does: `reads track_file ${name} and sets ${attribute} to its effect on the priority`,
   }),
   noun: 'tracked file',
@@ -155,7 +145,6 @@ const processes: CheckKind<TrackedProcess> = {
       ...(tracked.terminateDelayMs > 0 && { terminate_delay: String(tracked.terminateDelayMs / 1000) }),
       ...(tracked.forkDelayMs > 0 && { fork_delay: String(tracked.forkDelayMs / 1000) }),
     },
-    operations: answering,
     does: `counts the processes of vrrp_track_process ${name} and sets ${attribute}: 0 enough, 1 not`,
   }),
   states: { up: ['eq', '0', 'runs'], down: ['eq', '1', 'does not run'] },
@@ -448,11 +437,10 @@ export const firstReport: Rule = {
     return groups.map((group) => {
       const perNode = group.nodes.map((node) => {
         const counted = (rules.get(group.id) ?? []).filter((rule) => (rule.node ?? node) === node);
-        const attributes = new Set(counted.map(({ attribute }) => attribute));
-        return {
-          node,
-          attributes: [...attributes].filter((attribute) => kept.has(`${node} ${attribute}`)).sort(),
-        };
+        const reported = counted
+          .map(({ attribute }) => attribute)
+          .filter((one) => kept.has(`${node} ${one}`));
+        return { node, attributes: [...new Set(reported)].sort() };
       });
       const isAlike = new Set(perNode.map(({ attributes }) => attributes.join())).size === 1;
       const reporting = perNode

@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { entryIn, groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
@@ -37,19 +37,15 @@ type DefinitionFate = FateInWords & {
   readonly rest?: FateInWords;
 };
 
-export const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
-export const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
-
 /** The fates of one block and its lines. */
 export function fatesOfDefinition(
   directive: BoundDirective,
   { lines, rest, ...own }: DefinitionFate,
 ): RuleFate[] {
-  const known = new Map(Object.entries(lines));
   return [
     ...fatesInWords([directive], own),
     ...directive.children.flatMap((child) => {
-      const line = known.get(child.directive.words[0].value) ?? rest;
+      const line = entryIn(lines, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
       return typeof line === 'string' ? fatesOf([child], 'equivalent', line) : fatesInWords([child], line);
     }),
@@ -229,15 +225,24 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
   };
 }
 
+/** How often Pacemaker asks whether the process that looks after everything tracked still answers. */
+const answering = '30s';
+
 /** The agent of nodes with one definition. Others, and those that do not need it, do not run it. */
 function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, cluster: FailoverCluster) {
   const { name } = variant.definition;
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
-  const { does, fidelity = 'equivalent', ...parts } = made;
+  const { does, fidelity = 'equivalent', operations = answering, ...parts } = made;
   const origin = originOf(rule, fidelity, does, variant.directives);
-  return clonedOn(primitive({ ...parts, id: variant.id, origin }), variant.nodes, cluster, (node) =>
-    noun ? `${node} does not define the ${noun} ${name} like this` : `nothing on ${node} depends on ${name}`,
+  return clonedOn(
+    primitive({ ...parts, id: variant.id, operations, origin }),
+    variant.nodes,
+    cluster,
+    (node) =>
+      noun
+        ? `${node} does not define the ${noun} ${name} like this`
+        : `nothing on ${node} depends on ${name}`,
   );
 }
 
