@@ -22,7 +22,6 @@ import {
 } from '../plan/plan.ts';
 import { pacemakerFindings } from './findings.ts';
 
-/** The fate that a rule gives to one directive. */
 export type RuleFate = FateInWords & { readonly directive: BoundDirective };
 
 /**

@@ -83,21 +83,19 @@ function timerFates(
 /** A shorter delay between the first and the last address is not reported. */
 const unnoticedMs = 2000;
 
-function lateAddresses(group: MovingGroup, tokenMs: number): Diagnostic[] {
+function lateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
   const lastMs = expectedFailoverMs(tokenMs, [group]);
   const first = group.addresses[0];
   const firstMs = first ? expectedFailoverMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= unnoticedMs) return [];
-  return [
-    report(pacemakerFindings.lateAddresses, {
-      summary: `after a node failure the last of the ${group.addresses.length} addresses of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
-      detail: `Keepalived has all of them up after ${secondsInWords(keepalivedFailoverMs(group))}. Pacemaker starts one after the other, in the order of the list.`,
-      at: first?.address.first.from.directive.span,
-      help: group.addresses.every(isPlain)
-        ? 'use --addresses migrating: they share a resource then, and start together'
-        : `put the most important addresses first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}: groups start at the same time`,
-    }),
-  ];
+  return report(pacemakerFindings.lateAddresses, {
+    summary: `after a node failure the last of the ${group.addresses.length} addresses of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
+    detail: `Keepalived has all of them up after ${secondsInWords(keepalivedFailoverMs(group))}. Pacemaker starts one after the other, in the order of the list.`,
+    at: first?.address.first.from.directive.span,
+    help: group.addresses.every(isPlain)
+      ? 'use --addresses migrating: they share a resource then, and start together'
+      : `put the most important addresses first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}: groups start at the same time`,
+  });
 }
 
 function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirective | undefined): Diagnostic {

@@ -86,7 +86,6 @@ function dataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
 /** Long enough for the other node to be fenced first; the longer, the later the addresses move. */
 const usualDelay = '5s';
 
-/** The stonith resources for the fencing devices of kp2pcm.yaml. */
 function buildDevices(
   context: RuleContext,
   { devices, levels, at }: Extract<CompanionFencing, { kind: 'devices' }>,
@@ -166,19 +165,17 @@ function hostsOf(nodes: readonly FencedNode[]): Record<string, string> {
   return { pcmk_host_map: nodes.map(({ node, plug }) => `${node.value}:${plug ?? node.value}`).join(';') };
 }
 
-function lacking({ name, kind, parameters }: FenceDevice): Diagnostic[] {
+function lacking({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
   if (kind === undefined) return [];
   const given = new Set(parameters.map((parameter) => parameter.name));
   const missing = fenceKinds[kind].needs.filter((needed) => !given.has(needed));
   if (missing.length === 0) return [];
-  return [
-    report(pacemakerFindings.deviceLacksParameter, {
-      summary: `${name.value} has no ${missing.join(', ')}`,
-      detail: `${fenceKinds[kind].agent} requires ${missing.length > 1 ? 'them' : 'it'}.`,
-      at: name.at,
-      help: `add ${missing.join(' and ')} to its parameters`,
-    }),
-  ];
+  return report(pacemakerFindings.deviceLacksParameter, {
+    summary: `${name.value} has no ${missing.join(', ')}`,
+    detail: `${fenceKinds[kind].agent} requires ${missing.length > 1 ? 'them' : 'it'}.`,
+    at: name.at,
+    help: `add ${missing.join(' and ')} to its parameters`,
+  });
 }
 
 function setUpSbd({ name, parameters }: FenceDevice): ManualStep {

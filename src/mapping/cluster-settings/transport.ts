@@ -110,14 +110,12 @@ function unusedSources(cluster: FailoverCluster): Diagnostic[] {
         : links === mostLinks
           ? `Corosync has at most ${mostLinks} links, and other instances use them.`
           : 'A link needs an address of every node on one network, which no other link uses.';
-      return [
-        report(pacemakerFindings.noLink, {
-          summary: `${name}: no Corosync link uses ${sources.map(({ node, text }) => `${text} of ${node}`).join(', ')}`,
-          detail: `${why} ${links > 0 ? 'Corosync uses the other links.' : 'Corosync finds nodes by their names.'}`,
-          at: first.from.directive.span,
-          help: 'write the addresses of all nodes into kp2pcm.yaml, under nodes, if Corosync is to use them',
-        }),
-      ];
+      return report(pacemakerFindings.noLink, {
+        summary: `${name}: no Corosync link uses ${sources.map(({ node, text }) => `${text} of ${node}`).join(', ')}`,
+        detail: `${why} ${links > 0 ? 'Corosync uses the other links.' : 'Corosync finds nodes by their names.'}`,
+        at: first.from.directive.span,
+        help: 'write the addresses of all nodes into kp2pcm.yaml, under nodes, if Corosync is to use them',
+      });
     });
 }
 

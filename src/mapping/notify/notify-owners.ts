@@ -70,7 +70,6 @@ export function fifosOf({ globals }: NodeConfiguration) {
   );
 }
 
-/** The paths of each node's FIFOs. */
 function fifoPaths(
   { configurations }: FailoverCluster,
   nodes: readonly string[],

@@ -4,7 +4,7 @@ import { configuredIn, type MemberOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
-import { type Contribution, clonedOn, fatesOf, originOf, primitive, type RuleFate } from '../contribution.ts';
+import { type Contribution, clonedOn, fatesOf, originOf, primitive } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { startsAfter } from '../services/service-resources.ts';
@@ -140,8 +140,7 @@ export const preemptDelay: Rule = {
   apply(context) {
     return context.groups.flatMap((group) => {
       const waits = waitsOf(group);
-      const reasons = differences(group, waits, context);
-      const told = { fates: fates(group, waits, reasons), diagnostics: inPart(group, reasons) };
+      const told = tellOfDelays(group, waits.length > 0, differences(group, waits, context));
       return waits.length > 0 ? [...wait(group, waits, context), told] : [told];
     });
   },
@@ -246,8 +245,7 @@ function returnByHand(group: MovingGroup): string {
   return `Nothing needs doing if the group may move at these moments. Otherwise put nopreempt (with state BACKUP) on all nodes, translate again, and bring the group back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
 }
 
-function fates(group: MovingGroup, waits: Waits, reasons: readonly string[]): RuleFate[] {
-  const isWaiting = waits.length > 0;
+function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly string[]): Contribution {
   const text = reasons.map((reason) => `${reason[0]?.toUpperCase()}${reason.slice(1)}.`);
   const { waiting } = basesOf(group);
   if (isWaiting)
@@ -256,23 +254,19 @@ function fates(group: MovingGroup, waits: Waits, reasons: readonly string[]): Ru
   const wayOut = isWaiting
     ? returnByHand(group)
     : 'Nothing needs doing if the group is to stay where it is. If it is to go back after the delay, remove nopreempt on every node, and translate again.';
-  return configuredIn(group.source).flatMap(({ preemptDelayMs: { from, value } }) =>
+  const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
+  const fates = delays.flatMap(({ from, value }) =>
     value === 0
       ? fatesOf([from], 'exact', 'No delay, as in Keepalived.')
       : fatesOf([from], fate, text.join(' '), wayOut),
   );
-}
-
-function inPart(group: MovingGroup, reasons: readonly string[]): Diagnostic[] {
-  const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const delay = delays.find(({ from, value }) => from && value > 0);
-  if (!delay || reasons.length === 0) return [];
-  return [
-    report(pacemakerFindings.preemptDelayInPart, {
-      summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
-      detail: `The difference: ${reasons.join('; ')}.`,
-      at: delay.from?.directive.span,
-      help: 'if that matters, use nopreempt and move the group back manually',
-    }),
-  ];
+  if (!delay || reasons.length === 0) return { fates };
+  const inPart = report(pacemakerFindings.preemptDelayInPart, {
+    summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
+    detail: `The difference: ${reasons.join('; ')}.`,
+    at: delay.from?.directive.span,
+    help: 'if that matters, use nopreempt and move the group back manually',
+  });
+  return { fates, diagnostics: [inPart] };
 }

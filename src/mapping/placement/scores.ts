@@ -92,7 +92,6 @@ export function waitsOf(group: MovingGroup) {
   return waits.some(({ delayS }) => delayS > 0) ? waits : [];
 }
 
-/** The location score of a group on one node. */
 type NodeScore = ReturnType<typeof scoresOf>[number];
 
 /**

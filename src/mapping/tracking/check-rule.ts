@@ -37,7 +37,6 @@ type DefinitionFate = FateInWords & {
   readonly rest?: FateInWords;
 };
 
-/** The fates of one block and its lines. */
 export function fatesOfDefinition(
   directive: BoundDirective,
   { lines, rest, ...own }: DefinitionFate,
@@ -150,7 +149,6 @@ function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definiti
   });
 }
 
-/** An effect as a location rule, in words. */
 function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
   if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is other than 0'}`;
   if (!states)
@@ -249,7 +247,6 @@ function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, c
 /** Checks by their keys, each with its place among all of them. There may be thousands. */
 type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
 
-/** The location rules for the weights of a kind in a group. */
 function weightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks): Constraint[] {
   const watched = trackingOf(group.source).watched.filter((effect) => effect.kind === kind.kind);
   const nodes = configuredNodes(group);

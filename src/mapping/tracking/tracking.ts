@@ -219,7 +219,6 @@ export function checkKeyOf({ kind, name, weight, reverse }: TrackEffect): string
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
 
-/** The nodes on which a group is configured. */
 export function configuredNodes({ source }: MovingGroup): ReadonlySet<string> {
   return new Set(membersOf(source).map(({ node }) => node));
 }
