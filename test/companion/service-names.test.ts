@@ -28,11 +28,12 @@ it.each([
   expect(counts).toBe(false);
 });
 
-it('a script that has a name of several words in its own seems to ask for that service', () => {
-  const made = translated(
-    '/etc/keepalived/check-php-fpm.sh',
-    '  s: { follows: VI_1, agent: "systemd:php-fpm" }\n',
-  );
+it.each([
+  ['check-php-fpm.sh', 'systemd:php-fpm'],
+  ['check_MyApp.sh', 'systemd:MyApp'],
+  ['check_vm.sh', 'ocf:site:VM'],
+])('%s seems to ask for %s, whose name it has in its own', (script, agent) => {
+  const made = translated(`/etc/keepalived/${script}`, `  s: { follows: VI_1, agent: "${agent}" }\n`);
   expect(made.codes).toContain('KP356');
 });
 

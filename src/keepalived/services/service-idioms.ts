@@ -46,6 +46,12 @@ export function namesOf(unit: string): string[] {
   return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }
 
+/** To find a name in a command, in any case: with a space around each word, so that php-fpm is found as a whole. */
+export function wordsOf(text: string): string {
+  const words = text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  return ` ${words.join(' ')} `;
+}
+
 /** What a check's command tests, if it does nothing else. */
 export type Idiom =
   /** Whether a service runs: by its unit, or by the name of a process, from which the unit is guessed. */

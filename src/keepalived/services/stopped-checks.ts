@@ -19,6 +19,7 @@ import {
   serviceCallsOf,
   unitOfProcess,
   unitsOfAgent,
+  wordsOf,
 } from './service-idioms.ts';
 
 /** States without the addresses. */
@@ -124,13 +125,4 @@ function questionOf({ name, argv }: VrrpScript, read: ReadScript): (unit: string
 function asksForOne(check: Parameters<typeof idiomOf>[0], names: readonly string[]): boolean {
   const idiom = idiomOf(check);
   return idiom?.kind === 'service' && unitsOfAgent(idiom.unit).some((name) => names.includes(name));
-}
-
-/** With a space around each, so that a name of several words is found as a whole: php-fpm. */
-function wordsOf(text: string): string {
-  return ` ${text
-    .toLowerCase()
-    .split(/[^a-z0-9]+/)
-    .filter((word) => word !== '')
-    .join(' ')} `;
 }
