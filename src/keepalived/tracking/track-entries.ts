@@ -30,7 +30,6 @@ export type TrackLists = ReturnType<typeof readTrackLists>;
 export type DefaultWeight = (name: string, entry: BoundDirective) => Weight | undefined;
 
 type Weight = Pick<TrackEntry, 'weight' | 'reverse'>;
-type Defined = Weight & { readonly isDisabled?: boolean };
 
 /** Keywords whose entries an unknown word after the weight drops; for the others it is only reported. */
 const strictKeywords: readonly TrackKeyword[] = ['track_file', 'track_bfd'];
@@ -43,30 +42,8 @@ export function readTrackLists(
   log: ReadingLog,
 ) {
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
-  /** Definitions are looked up while the file is read: only those before the entry are found. */
-  const named = (keyword: TrackKeyword, known: ReadonlyMap<string, Defined>, definition: string) => {
-    const weightOf: DefaultWeight = (name, entry) => {
-      const found = known.get(name);
-      if (found && !found.isDisabled) return found;
-      if (found)
-        log.ignore(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
-      else if (misnamed.has(name))
-        log.ignore(
-          entry,
-          `Keepalived calls the keyword of its block ${definition}, and so does not know it.`,
-        );
-      else
-        log.say(entry, keepalivedFindings.notTracked, {
-          fate: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
-          summary: `${keyword} ${name}: no such ${definition} at this point`,
-          detail:
-            'Keepalived looks the name up while it reads and ignores the entry: the instance runs without this check.',
-          help: `define ${definition} ${name} above the instance, or correct the name`,
-        });
-      return undefined;
-    };
-    return readTrackEntries(block, keyword, weightOf, log);
-  };
+  const named = (keyword: TrackKeyword, known: Parameters<typeof defined>[0], definition: string) =>
+    readTrackEntries(block, keyword, defined(known, keyword, definition, misnamed, log), log);
   const fileDefinition = isAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
   return {
     trackScripts: named('track_script', scripts, 'vrrp_script'),
@@ -122,6 +99,32 @@ function trackedApart({ directive }: BoundDirective): { at: Span; text: string }
   return areNames ? { at, text: names.join(`\n${indentOf(at)}`) } : undefined;
 }
 
+/** Definitions are looked up while the file is read: only those before the entry are found. */
+function defined(
+  definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
+  keyword: TrackKeyword,
+  definition: string,
+  misnamed: ReadonlySet<string>,
+  log: ReadingLog,
+): DefaultWeight {
+  return (name, entry) => {
+    const found = definitions.get(name);
+    if (found && !found.isDisabled) return found;
+    if (found) log.ignore(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
+    else if (misnamed.has(name))
+      log.ignore(entry, `Keepalived calls the keyword of its block ${definition}, and so does not know it.`);
+    else
+      log.say(entry, keepalivedFindings.notTracked, {
+        fate: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
+        summary: `${keyword} ${name}: no such ${definition} at this point`,
+        detail:
+          'Keepalived looks the name up while it reads and ignores the entry: the instance runs without this check.',
+        help: `define ${definition} ${name} above the instance, or correct the name`,
+      });
+    return undefined;
+  };
+}
+
 function readWeight(
   entry: BoundDirective,
   known: Weight,
@@ -130,10 +133,10 @@ function readWeight(
 ): Weight | undefined {
   const [, second, third, fourth] = entry.directive.words;
   if (!second) return known;
-  if (second.value !== 'weight' || !third) return reportWord(entry, second, keyword, log) ? known : undefined;
+  const hasWeight = second.value === 'weight' && third !== undefined;
   const isOdd = fourth !== undefined && fourth.value !== 'reverse' && fourth.value !== 'noreverse';
-  if (isOdd && strictKeywords.includes(keyword))
-    return reportWord(entry, fourth, keyword, log) ? known : undefined;
+  const wrong = hasWeight ? (isOdd && strictKeywords.includes(keyword) ? fourth : undefined) : second;
+  if (wrong || !third) return reportWord(entry, wrong ?? second, keyword, log) ? known : undefined;
   const says = isAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
   const reverse = says === 'reverse' ? true : says === 'noreverse' ? false : known.reverse;
   return { weight: readNumber(third, known.weight, keyword, log), reverse };
