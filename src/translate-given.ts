@@ -1,4 +1,4 @@
-import { parserFindings, readerFindings } from '../grammar/reader/findings.ts';
+import { missingIncludes, parserFindings, readerFindings } from '../grammar/reader/findings.ts';
 import { codesOf, type Diagnostic, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import { clusterFindings } from './cluster/findings.ts';
 import { withAccepted } from './companion/accepted.ts';
@@ -66,7 +66,7 @@ function withoutIdleNodes(
   if (contenders.length === 0 || idle.length === 0) return translation;
   const problems = idle.map((node) => idleNode(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
-  const lost = translation.diagnostics.filter(({ code, at }) => lostIncludes.has(code) && !named.has(at));
+  const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
   // The other messages are about a plan that is not written.
   return { ...refused, diagnostics: sortDiagnostics([...problems, ...lost]) };
 }
@@ -109,10 +109,8 @@ function withCause(translation: Translation, [first]: readonly NodeInput[]): Tra
   return { ...translation, diagnostics: mistake ? sortDiagnostics(diagnostics) : diagnostics };
 }
 
-const lostIncludes = codesOf(readerFindings.includeNotRead, readerFindings.includeMatchesNothing);
-
 function lostIncludesOf(path: string, diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return diagnostics.filter(({ code, at }) => lostIncludes.has(code) && at?.file === path);
+  return diagnostics.filter(({ code, at }) => missingIncludes.has(code) && at?.file === path);
 }
 
 /** The message about the line that was meant to begin a vrrp_instance. */

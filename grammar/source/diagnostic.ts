@@ -10,6 +10,10 @@ export interface Span {
   readonly endColumn: number;
 }
 
+export function placeKey({ file, line, column }: Pick<Span, 'file' | 'line' | 'column'>): string {
+  return `${file}:${line}:${column}`;
+}
+
 /** Sorts spans as a reader meets them: by file, then line, then column. */
 function compareSpans(a: Span, b: Span): number {
   return compareText(a.file, b.file) || a.line - b.line || a.column - b.column;

@@ -1,8 +1,7 @@
-import { type Diagnostic, type Note, report, type Span } from '../../grammar/source/diagnostic.ts';
+import { type Diagnostic, type Note, placeKey, report, type Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
-import { placeKey } from '../keepalived/secrets.ts';
 import {
   argumentOf,
   argumentSpan,

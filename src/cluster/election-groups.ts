@@ -10,6 +10,7 @@ import {
   type ElectionGroup,
   type ElectionMember,
   masterDownMs,
+  ownerPriority,
   ownersGiveWay,
   settle,
   startsAsMaster,
@@ -239,9 +240,6 @@ const triedWeights = 7;
 
 /** Weights go from -253 to 253. */
 const highestWeight = 253;
-
-/** The address owner, for whom Keepalived ignores weights. */
-const ownerPriority = 255;
 
 /**
  * Weighted checks whose failure never moves the addresses away from a node, whatever else fails there.

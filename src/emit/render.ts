@@ -7,12 +7,6 @@ import migrate from '../../templates/migrate.sh.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
 import { type CommandWord, quoteWord } from './command-words.ts';
 
-/** What the import of a template gives: Handlebars' runtime form, and the partials that it includes. */
-interface CompiledTemplate {
-  readonly main: TemplateSpecification;
-  readonly partials: Readonly<Record<string, CompiledTemplate>>;
-}
-
 const templates = {
   'migrate.sh': migrate,
   'backup.sh': backup,
@@ -20,7 +14,7 @@ const templates = {
   'check.sh': check,
   'configure.sh': configure,
   'MIGRATION.md': report,
-} satisfies Record<string, CompiledTemplate>;
+};
 
 /**
  * Fills a template.

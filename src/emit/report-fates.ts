@@ -1,3 +1,4 @@
+import { placeKey } from '../../grammar/source/diagnostic.ts';
 import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
 import { contentsOf } from '../plan/contents.ts';
 import {
@@ -76,10 +77,6 @@ export function reportApproximations(plan: Plan) {
     why,
     elements: all.map(([name, { from }]) => ({ name, places: filesInWords(from) })),
   }));
-}
-
-function placeKey({ file, line, column }: Place): string {
-  return `${file}:${line}:${column}`;
 }
 
 function originsOf({ cluster, properties, resources, constraints }: Plan): [string, Origin][] {

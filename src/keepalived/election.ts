@@ -160,7 +160,7 @@ export function withTracked(
 }
 
 /** Weights change no priority of 255. */
-const ownerPriority = 255;
+export const ownerPriority = 255;
 
 const isOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
@@ -262,7 +262,8 @@ export function ownersGiveWay(release: Release): boolean {
 /** A check whose service the contender's own notify scripts stop. */
 type OwnCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
-function trackedBy({ members, syncGroup }: Contender): readonly TrackedObject[] {
+/** What the instances of a node and their sync group track. */
+export function trackedBy({ members, syncGroup }: Contender): readonly TrackedObject[] {
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 

@@ -115,7 +115,7 @@ function secureUser(lines: readonly BoundDirective[], release: Release): Setting
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;
-    return needsUser.test(keyword) && readScriptCall(directive.text).rest.length === 0;
+    return needsUser.test(keyword) && readScriptCall(directive.text, release).rest.length === 0;
   });
   const isSecure = from?.directive.words[0].value === 'enable_script_security';
   return isSecure && isAtLeast(release, '1.3.6') ? { value: { user: 'keepalived_script' }, from } : undefined;
@@ -138,7 +138,7 @@ function userOf(
 function readScript(globals: BlockContent, keyword: string, log: ReadingLog) {
   const from = firstLine(globals, keyword, log);
   if (!from) return undefined;
-  const { argv, rest } = readScriptCall(from.directive.text);
+  const { argv, rest } = readScriptCall(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
   const user = secureUser(before, log.release)?.value;
   if (argv.length > 0) return { argv, from, ...(user && { user }), ...userOf(rest, from, globals) };

@@ -1,15 +1,11 @@
 import { type ConfigurationAst, type Directive, mapDirectives, type Word } from '../../grammar/ast/nodes.ts';
-import type { Span } from '../../grammar/source/diagnostic.ts';
+import { placeKey } from '../../grammar/source/diagnostic.ts';
 
 /** The replacement of a password from here on: no later stage has one that it could print. */
 export const maskedSecret = '********';
 
 /** The keyword, with the misspellings that people make. */
 const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
-
-export function placeKey({ file, line, column }: Span): string {
-  return `${file}:${line}:${column}`;
-}
 
 /**
  * Masks every word after auth_pass and after the keys of auth_hmac, wherever in the text they are: where braces are

@@ -18,6 +18,7 @@ import {
   type PlanBody,
   type PlanFile,
   type Primitive,
+  placeOf,
   type Resource,
 } from '../plan/plan.ts';
 import { pacemakerFindings } from './findings.ts';
@@ -69,10 +70,6 @@ export function globalLines(
   return blocks.flatMap((block) => childrenNamed(block, ...keywords));
 }
 
-export function placeOfSpan({ file, line, column }: Span): Place {
-  return { file, line, column };
-}
-
 /** A place in the plan, for a message. */
 export function spanOfPlace(place: Place | undefined): Span | undefined {
   return place && { ...place, endLine: place.line, endColumn: place.column };
@@ -81,7 +78,7 @@ export function spanOfPlace(place: Place | undefined): Span | undefined {
 /** The places of directives, or of values of the companion file, each once. */
 export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]): Place[] {
   const places = sources.flatMap((source) =>
-    source ? [placeOfSpan('directive' in source ? source.directive.span : source)] : [],
+    source ? [placeOf('directive' in source ? source.directive.span : source)] : [],
   );
   return [...new Map(places.map((place) => [Object.values(place).join(':'), place])).values()];
 }

@@ -2,8 +2,8 @@ import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
-import { type Fate, type FateKind, isLoss } from '../plan/plan.ts';
-import { placeOfSpan, type RuleFate } from './contribution.ts';
+import { type Fate, type FateKind, isLoss, lineOf, placeOf } from '../plan/plan.ts';
+import type { RuleFate } from './contribution.ts';
 import { defaultFateOf } from './default-fates.ts';
 
 /**
@@ -37,7 +37,7 @@ function settle(
   { ignored }: NodeConfiguration,
   spoken: ReadonlyMap<BoundDirective, RuleFate & { readonly rule: string }>,
 ): Fate {
-  const common = { ...placeOfSpan(bound.directive.span), path: bound.path };
+  const common = { ...placeOf(bound.directive.span), path: bound.path };
   if (bound.verdict?.kind === 'unknown')
     return { ...common, fate: 'unknown', reason: bound.verdict.reason, rule: 'daemon' };
   const reason = ignored.get(bound);
@@ -79,7 +79,7 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
 function readerFate({ kind, label, effective, span }: ReaderLine): Fate {
   const reason = readerReasons[kind][effective ? 0 : 1];
   return {
-    ...placeOfSpan(span),
+    ...placeOf(span),
     path: label,
     fate: effective ? 'exact' : 'ignored',
     reason,
@@ -93,7 +93,6 @@ function readerFate({ kind, label, effective, span }: ReaderLine): Fate {
  */
 function mergeReadings(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  const lineOf = ({ file, line }: Fate) => `${file}:${line}`;
   // If a line with an `@id` applies on some node, the line itself has its fate.
   const holding = new Set(settled.filter((fate) => !isCondition(fate)).map(lineOf));
   const merged = new Map<string, Fate>();

@@ -1,8 +1,8 @@
 import type { NotifyScript } from '../keepalived/node-configuration.ts';
 import { scriptFileOf, serverScripts, startedFiles } from '../keepalived/tracking/keepalived-calls.ts';
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
-import type { NeededScript } from '../plan/plan.ts';
-import { fatesOf, globalLines, placeOfSpan } from './contribution.ts';
+import { type NeededScript, placeOf } from '../plan/plan.ts';
+import { fatesOf, globalLines } from './contribution.ts';
 import { fifosOf, ownersToTell } from './notify/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
@@ -16,7 +16,7 @@ export function neededScripts({ cluster, groups, checks, services }: RuleContext
   ) => {
     for (const { path, access } of files) {
       const key = JSON.stringify([node, path, access, user]);
-      const place = placeOfSpan(from.directive.span);
+      const place = placeOf(from.directive.span);
       if (!found.has(key)) found.set(key, { node, path, access, ...user, from: place });
     }
   };

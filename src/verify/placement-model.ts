@@ -4,7 +4,6 @@ import {
   after,
   type ClusterEvent,
   type Conditions,
-  type Contender,
   type ElectionGroup,
   isSame,
   type ObjectName,
@@ -14,6 +13,7 @@ import {
   stoppedServices,
   stopsServices,
   type TrackedObject,
+  trackedBy,
   usualConditions,
 } from '../keepalived/election.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
@@ -141,11 +141,6 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
       ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
       : [];
   });
-}
-
-/** What the instances of a node and their sync group track. */
-export function trackedBy({ members, syncGroup }: Contender): TrackedObject[] {
-  return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
 /** Found once for each plan: the report asks several times for each group. */

@@ -11,6 +11,7 @@ import {
   priorityTerms,
   type Settled,
   settle,
+  trackedBy,
 } from '../keepalived/election.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
 import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
@@ -20,7 +21,6 @@ import {
   type ModelledState,
   PlacementModel,
   type Scores,
-  trackedBy,
   type WatchedAttribute,
   watchedAttributes,
 } from './placement-model.ts';

@@ -65,6 +65,22 @@ describe('a script of global_defs', () => {
     expect(globals('startup_script /a\nscript_user u').startupScript).not.toHaveProperty('user');
   });
 
+  it('loses its escapes twice up to 2.3.1 and once from 2.3.2 on, like the command of MISC_CHECK', () => {
+    const command = '"/a b\\\\ c"';
+    const check = `real_server 192.0.2.2 80 {\nMISC_CHECK {\nmisc_path ${command}\n}\n}`;
+    const text = `global_defs {\nstartup_script ${command}\n}\nvirtual_server 192.0.2.1 80 {\n${check}\n}`;
+    for (const [release, argv] of [
+      ['2.3.1', ['/a', 'b c']],
+      ['2.3.2', ['/a', 'b\\', 'c']],
+    ] as const) {
+      const { globals: read, virtualServers } = understandText(text, release).value;
+      expect([read.startupScript, ...(virtualServers[0]?.realServers[0]?.checkers ?? [])]).toMatchObject([
+        { argv },
+        { argv },
+      ]);
+    }
+  });
+
   it('has ten seconds, or what is said', () => {
     expect(globals('shutdown_script "/a b"').shutdownScript).toMatchObject({
       argv: ['/a', 'b'],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { companionOf } from '../companion/companion-of.ts';
 import { codesOf, translateNodes } from '../memory-tree.ts';
 import { node, onlyBest, pair } from './delayed-pair.ts';
 import { playScores, subjectOf } from './play.ts';
@@ -33,6 +34,14 @@ describe('the outcome of preempt_delay', () => {
     expect(new Set(fatesIn(translation))).toEqual(new Set(['approximate']));
     const said = translation.diagnostics.find(({ code }) => code === 'KP305');
     expect(said?.detail).toMatch(reason);
+  });
+
+  it.each([
+    ['needs', '\n    needed-by: VI_1', 'approximate'],
+    ['does not need', '', 'equivalent'],
+  ])('with a service of the cluster that the group %s', (_, needed, fate) => {
+    const companion = companionOf(`services:\n  web:\n    agent: systemd:nginx\n    clone: true${needed}\n`);
+    expect(fatesIn(translateNodes({ lb1: node(200), lb2: node(150) }, { companion }))).toEqual([fate, fate]);
   });
 
   it('with nopreempt everywhere has nothing to say, since Keepalived clears it', () => {

@@ -29,7 +29,7 @@ export function scriptMistakes(directives: readonly BoundDirective[], release: R
 }
 
 function shellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
-  const { argv, rest } = readScriptCall(directive.text);
+  const { argv, rest } = readScriptCall(directive.text, release);
   const [command = ''] = argv;
   const part = shellPart([...argv, ...rest]) ?? (isNoProgram(command, release) ? command : undefined);
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(openedPath(command) ?? '');

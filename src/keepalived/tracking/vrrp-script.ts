@@ -1,4 +1,4 @@
-import { defaultRelease, isAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import {
   argumentOf,
@@ -113,7 +113,7 @@ interface ScriptCall {
 }
 
 /** Reads the script of a directive's whole line, keyword included. */
-export function readScriptCall(line: string, release: Release = defaultRelease): ScriptCall {
+export function readScriptCall(line: string, release: Release): ScriptCall {
   if (!isAtLeast(release, '2.0.6')) return callBeforeEscapes(line, release);
   const isCured = isAtLeast(release, '2.3.2');
   const [, command = '', ...rest] = (isCured ? splitLine(line) : splitScriptWords(line)) ?? [];
@@ -291,13 +291,8 @@ export function reportUnquoted(
 }
 
 /** The command of a check, of which Keepalived drops all but the first word where it is not quoted. */
-export function readCheckCommand(
-  line: BoundDirective,
-  owner: string,
-  log: ReadingLog,
-  release?: Release,
-): readonly string[] {
-  const call = readScriptCall(line.directive.text, release);
+export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
+  const call = readScriptCall(line.directive.text, log.release);
   const { argv, rest } = call;
   const detail = `Keepalived drops '${rest.join(' ')}': only the first word after ${line.directive.words[0].value} is the command line.`;
   if (rest.length > 0) reportUnquoted(line, call, [`${owner} runs only ${argv.join(' ')}`, detail], log);
@@ -305,7 +300,7 @@ export function readCheckCommand(
 }
 
 function readCommand(line: BoundDirective, name: string, log: ReadingLog): readonly string[] | undefined {
-  const argv = readCheckCommand(line, `vrrp_script ${name}`, log, log.release);
+  const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
   const opened = openedPath(command);
   // A port is a file to bash alone: whether the check can succeed depends on what /bin/sh is, here as there.

@@ -8,10 +8,9 @@ import {
 } from '../../../grammar/ast/nodes.ts';
 import { parserFindings, readerFindings } from '../../../grammar/reader/findings.ts';
 import type { ReaderLine } from '../../../grammar/reader/logical-text.ts';
-import { codesOf, type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import { codesOf, type Diagnostic, placeKey, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
-import { placeKey } from '../secrets.ts';
 
 /** A mistake after which Keepalived reads lines in another block than the one that they were written for. */
 interface Displacement {

@@ -227,7 +227,7 @@ function differences(group: MovingGroup, waits: Waits, { services }: RuleContext
       'a node that starts with state MASTER waits, where Keepalived up to 1.4 takes the addresses at once',
     ],
     [
-      services.all.some(({ found, place }) => found && place.kind === 'clone'),
+      services.all.some(({ needing }) => needing.some((needed) => needed.group.id === group.id)),
       'after a failure of a service that the cluster runs, the group goes back at once',
     ],
     [

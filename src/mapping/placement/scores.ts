@@ -1,4 +1,4 @@
-import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import {
   configuredIn,
@@ -10,7 +10,7 @@ import {
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { locationId } from '../../plan/element-ids.ts';
-import type { Constraint } from '../../plan/plan.ts';
+import { type Constraint, lineOf } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { fatesOf, onlyOn, originOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -70,10 +70,6 @@ export function idleNopreempt({ groups, nodes }: FailoverCluster): ReadonlySet<s
     );
   const needed = new Set(linesOf(groups.flatMap((group) => membersThatPreempt(group))));
   return new Set(linesOf(groups.flatMap(membersOf)).filter((line) => !needed.has(line)));
-}
-
-export function lineOf({ file, line }: Span): string {
-  return `${file}:${line}`;
 }
 
 /**
