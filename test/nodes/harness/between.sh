@@ -1,17 +1,11 @@
-# between.sh, as BASH_ENV of migrate.sh: runs $BETWEEN after a change has begun, before the cluster gets the second half of it.
+# between.sh, as BASH_ENV of migrate.sh: runs $BETWEEN when the cluster has got a change, and its groups are still held in place.
 # shellcheck shell=bash
 
 # The shells that the script starts have nothing to do with it.
 unset BASH_ENV
-pushes=0
 
 run_between() {
-  # A call once, not again when the function begins.
-  case "${FUNCNAME[1]:-} $BASH_COMMAND" in
-    doing\ *) return 0 ;;
-    *'cibadmin --patch'*) pushes=$((pushes + 1)) ;;
-  esac
-  if ((pushes == 2)); then
+  if [[ $BASH_COMMAND == 'give_cluster next' ]]; then
     trap - DEBUG
     : >/root/between-has-run
     eval "$BETWEEN"

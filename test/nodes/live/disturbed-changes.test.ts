@@ -19,7 +19,7 @@ import { summaryOf, untouched, watched } from '../harness/watched.ts';
 const nodes = ['lb1', 'lb2', 'lb3'];
 const [web, api] = ['192.0.2.50', '192.0.2.60'];
 
-/** The first address of a group is new: so the cluster gets the change in two halves. */
+/** The new address is the first of its group: with a resource of its own, the cluster gets it in two halves. */
 const setupWith = (
   newAddress?: string,
   more: Partial<Instance> = {},
@@ -69,8 +69,8 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
   }
 
   /** Begins it, and runs a command on lb1 in the middle. */
-  async function disturb(next: Setup, between: string): Promise<Ended> {
-    await deliverBundle(cluster, 'lb1', bundleOf(next, nodes));
+  async function disturb(next: Setup, between: string, options: TranslateOptions = {}): Promise<Ended> {
+    await deliverBundle(cluster, 'lb1', bundleOf(next, nodes, options));
     await cluster.run('lb1', 'rm -f /root/between-has-run');
     const ended = await runIn(
       cluster,
@@ -99,8 +99,8 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     );
   }
 
-  const killInTheMiddle = async (next: Setup) => {
-    const { status, stdout } = await disturb(next, 'kill -KILL $$');
+  const killInTheMiddle = async (next: Setup, options: TranslateOptions = {}) => {
+    const { status, stdout } = await disturb(next, 'kill -KILL $$', options);
     expect(status, stdout).toBe(137);
   };
 
@@ -153,6 +153,15 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     const next = setupWith(undefined, { addresses: [`${web}/24`, '192.0.2.57/24', '192.0.2.58/24'] });
     await unfelt('list, single, list', [web, api], async () => {
       for (const addresses of ['list', 'single', 'list'] as const) await change(next, { addresses });
+    });
+  });
+
+  it('that is killed between its halves is finished by the same script', async () => {
+    const single = { addresses: 'single' } as const;
+    await change(setupWith(), single);
+    await unfelt('killed between the halves', [web, api], async () => {
+      await killInTheMiddle(setupWith('192.0.2.54'), single);
+      await change(setupWith('192.0.2.54'), single);
     });
   });
 
