@@ -261,7 +261,7 @@ describe('the core', () => {
 
 /** Lines that a file may have without a reason. A source has a whole subject: length does not frighten, hunting does. */
 const limitOf = (path: string) =>
-  path.startsWith('test/') ? 400 : path.startsWith('templates/') ? 300 : 750;
+  path.startsWith('test/') ? 400 : path.startsWith('templates/') ? 300 : 700;
 
 /** Longer ones, each with the reason why it is one thing. */
 const longFiles: Readonly<Record<string, string>> = {

@@ -21,8 +21,9 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
+import { withMigration } from './addresses/migration.ts';
 import { type MovingGroup, nameGroups } from './addresses/moving-group.ts';
-import { joinAddresses, withMigration } from './addresses/virtual-address.ts';
+import { joinAddresses } from './addresses/virtual-address.ts';
 import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';

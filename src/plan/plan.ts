@@ -16,7 +16,7 @@ export function placeOf({ file, line, column }: Place): Place {
 
 /** Where an element of the plan comes from and how well it matches. */
 export interface Origin {
-  /** Name of the rule's file in the directory of its subject, in src/mapping. */
+  /** Its name, as in docs/rules.md. */
   readonly rule: string;
   readonly fidelity: 'exact' | 'equivalent' | 'approximate';
   /** The reason for the element, in one line. */

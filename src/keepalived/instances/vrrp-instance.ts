@@ -25,11 +25,11 @@ import {
   reportImpossibleInterface,
   type Setting,
 } from '../words/reading-log.ts';
+import { readAddressing } from './addressing.ts';
 import { readAnnouncement } from './announcement.ts';
 import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
 import { strictly } from './strict-mode.ts';
-import { readAddressing } from './virtual-address.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
 /** What an instance does with packets, adverts and messages, apart from the election. */

@@ -1,14 +1,13 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { entryIn, groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
-import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
-import type { VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
+import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.ts';
-import { type AddressForm, ableToMigrate, listAgent, migratingAgent } from '../../plan/contents.ts';
+import { type AddressForm, listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
-import type { Order, Primitive, Resource } from '../../plan/plan.ts';
+import type { Primitive } from '../../plan/plan.ts';
 import {
   agentFiles,
   type Contribution,
@@ -19,10 +18,10 @@ import {
   primitive,
   type RuleFate,
 } from '../contribution.ts';
-import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { scoresOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
+import { announcementAttributes } from './announcement.ts';
 import type { MovingAddress, MovingGroup } from './moving-group.ts';
 
 /**
@@ -196,80 +195,6 @@ function unfit(suffix: string, names: readonly string[]): string | undefined {
   if (/[\s\\*?[]/.test(suffix)) return 'IPaddr2 would split or expand it';
   const long = names.map((name) => `${name}:${suffix}`).find(({ length }) => length > 15);
   return long === undefined ? undefined : `IPaddr2 would change it to ${long}, more than 15 characters`;
-}
-
-/**
- * The default of IPaddr2, which is Keepalived's too (resource-agents 4.7 to 4.16). The kp2pcm agent has the same.
- */
-const usualCount = 5;
-
-export const announcement: Rule = {
-  name: 'announcement',
-  sentence:
-    'how often a new active node announces an address, and whether it repeats that, become arp_count and arp_count_refresh of its agent',
-  apply({ cluster, groups }) {
-    const addresses = groups.flatMap((group) => group.addresses);
-    const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const wayOut = wayOutOf('vrrp_instance', 'garp_master_refresh').replace(
-      'vip-192.0.2.10',
-      example?.id ?? '',
-    );
-    const own = groups.flatMap(({ source }) => configuredIn(source));
-    const defaults = cluster.configurations.map(({ globals }) => globals);
-    const first = [...own, ...defaults].flatMap((settings) => fatesOfLines(settings.announcement, wayOut));
-    const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
-      ...secondBursts(globals.announcement, users, wayOut),
-      ...users.flatMap((user) => secondBursts(user.announcement, [user], wayOut)),
-    ]);
-    return { fates: [...first, ...second] };
-  },
-};
-
-/**
- * The parameters for the announcements of an address; none where the agent's defaults are Keepalived's. Where nodes differ,
- * the largest numbers: one announcement more does no harm.
- */
-function announcementAttributes(group: MovingGroup, moving: MovingAddress): Record<string, string> {
-  const instance = group.source.instances.find(({ addresses }) => addresses.includes(moving.address));
-  const told = instance?.members.map(({ configured }) => configured.announcement) ?? [];
-  if (told.length === 0) return {};
-  const count = Math.max(...told.map(({ repeat }) => repeat.value));
-  const refreshing = told.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
-  const again = Math.max(0, ...refreshing.map(({ refreshRepeat }) => refreshRepeat.value));
-  return {
-    ...(count !== usualCount && { arp_count: String(count) }),
-    ...(refreshing.length > 0 && { arp_count_refresh: String(again) }),
-  };
-}
-
-/** The line for a second announcement after a takeover, where all instances that use it repeat announcements anyway. */
-function secondBursts(
-  { delaySeconds: { from } }: Announcement,
-  users: readonly Pick<VrrpInstance, 'announcement'>[],
-  wayOut: string,
-): RuleFate[] {
-  const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // vrrp_min_garp sets several numbers.
-  if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
-  return fatesOf(
-    [from],
-    'approximate',
-    'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce them again at each of their monitors, every 10 s (arp_count_refresh).',
-    wayOut,
-  );
-}
-
-function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, wayOut: string): RuleFate[] {
-  const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
-  // vrrp_min_garp sets several numbers; it is handled separately.
-  const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
-  const refreshing =
-    refreshSeconds.value === 0
-      ? fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.')
-      : fatesOf(lines, 'approximate', again, wayOut);
-  return [...fatesOf([repeat.from], 'equivalent', burst), ...refreshing];
 }
 
 /** An agent gets them as one value, and Linux takes none of more than 128 kB. */
@@ -567,59 +492,4 @@ function blockFates({ id, source }: MovingGroup): RuleFate[] {
       'The interface (nic) of the addresses, whose link is monitored.',
     ),
   ]);
-}
-
-/**
- * Marks what migrates: it is on the new node before it leaves the old one. What stands behind a member that cannot is stopped
- * with it, as are addresses that follow a database.
- */
-export function withMigration(
-  resources: readonly Resource[],
-  groups: readonly MovingGroup[],
-): { readonly resources: Resource[]; readonly orders: Order[] } {
-  const byId = new Map(resources.map((resource) => [resource.id, resource]));
-  const marked = new Map<Resource, Resource>();
-  const orders: Order[] = [];
-  for (const { id, form, following } of groups) {
-    const group = byId.get(id);
-    if (form !== 'migrating' || following || group?.kind !== 'group') continue;
-    const members = group.members
-      .map((member) => byId.get(member))
-      .filter((one) => one?.kind === 'primitive');
-    const behind = members.find((member) => !canMigrate(member));
-    const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
-    // Clients that come before the routes get no answer.
-    const last = migrating.findLast(({ agent }) => /:(?:route|rule)$/.test(agent));
-    for (const member of migrating) {
-      const waits = last && member.agent === migratingAgent;
-      const attributes = { ...member.attributes, ...(waits && { arp_after: last.id }) };
-      marked.set(member, { ...member, attributes, meta: { ...member.meta, 'allow-migrate': 'true' } });
-    }
-    const [first, second] = migrating;
-    if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
-      orders.push(waitsForStop(first, behind));
-  }
-  return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
-}
-
-function canMigrate({ agent, attributes }: Primitive): boolean {
-  // With duplicate address detection the new node would find an IPv6 address on the old one.
-  const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
-  return ableToMigrate.test(agent) && !detects;
-}
-
-/**
- * In a group only the member next to a stop waits for it with its migration. The others would be on both nodes as long as
- * that takes, and for ever if it fails. A mandatory order would stop them whenever a service restarts.
- */
-function waitsForStop(first: Primitive, behind: Primitive): Order {
-  return {
-    id: `${first.id}-leaves-after-${behind.id}`,
-    first: behind.id,
-    second: first.id,
-    action: 'stop',
-    strength: 'Optional',
-    symmetrical: false,
-    origin: { ...first.origin, why: `it migrates only after ${behind.id} has stopped` },
-  };
 }

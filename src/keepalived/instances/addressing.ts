@@ -1,0 +1,247 @@
+import { isAtLeast } from '../../../grammar/source/release.ts';
+import { keepalivedFindings } from '../findings.ts';
+import type { GlobalDefinitions } from '../global-settings.ts';
+import {
+  argumentOf,
+  argumentsOf,
+  type BoundDirective,
+  childrenNamed,
+  entriesOf,
+} from '../words/bound-directive.ts';
+import { addressKey, type Family, type IpAddress, parseBareAddress } from '../words/ip-address.ts';
+import {
+  type Reading,
+  type ReadingLog,
+  readLenientWhole,
+  readStrictWhole,
+  type Setting,
+  usedValue,
+} from '../words/reading-log.ts';
+import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
+
+const otherFamily = 'of another address family than the instance';
+
+/**
+ * Reads everything of an instance that has an address family. The first line that has one decides for all: addresses,
+ * sources and peers of the other family are dropped; virtual_ipaddress_excluded takes both.
+ */
+export function readAddressing(
+  block: BoundDirective,
+  globals: GlobalDefinitions,
+  strict: boolean,
+  log: ReadingLog,
+) {
+  const read = (keyword: string) =>
+    entriesOf(block, keyword).flatMap((entry) => readVirtualAddress(entry, { log }) ?? []);
+  const [addresses, excluded] = [read('virtual_ipaddress'), read('virtual_ipaddress_excluded')];
+  const families = new Map(addresses.map(({ from, address }) => [from, address.family]));
+  const decides = block.children.find((line) => familyAt(line, families) !== undefined);
+  const family = (decides && familyAt(decides, families)) ?? 'ipv4';
+  reportUnwatchedLink(block, [...addresses, ...excluded], log);
+  const own = readVersion(block, decides, family, log);
+  const isRaised = family === 'ipv6' && (!own || (strict && own.value === 2));
+  const version: Setting<2 | 3> = isRaised ? { ...own, value: 3 } : (own ?? globals.vrrpVersion);
+  return {
+    family,
+    version,
+    sourceAddress: readSource(block, family, log),
+    unicastPeers: readPeers(block, family, log),
+    addresses: heldAddresses(
+      [...addresses.filter((address) => keepFamily(address, family, log)), ...excluded],
+      log,
+    ),
+  };
+}
+
+/** Once for each interface: from 2.0 on its loss is FAULT. */
+function reportUnwatchedLink(
+  block: BoundDirective,
+  addresses: readonly VirtualAddress[],
+  log: ReadingLog,
+): void {
+  if (isAtLeast(log.release, '2.0.0')) return;
+  const watching = [...childrenNamed(block, 'interface'), ...entriesOf(block, 'track_interface')];
+  const watched = new Set(watching.flatMap(({ directive }) => directive.words.map(({ value }) => value)));
+  for (const { device, from } of addresses) {
+    if (device === undefined || watched.has(device)) continue;
+    watched.add(device);
+    log.say(from, keepalivedFindings.linkNotWatched, {
+      summary: `the addresses stay while ${device} has no link`,
+      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. From 2.0 on all addresses of ${argumentOf(block)} leave such a node.`,
+      help: `add ${device} to track_interface, if they are to leave it`,
+    });
+  }
+}
+
+/** The family that a line of an instance tells. */
+function familyAt(line: BoundDirective, addresses: ReadonlyMap<BoundDirective, Family>): Family | undefined {
+  if (line.kind !== 'keyword' || line.verdict) return undefined;
+  const entries = line.children.filter((child) => child.kind === 'entry' && !child.verdict);
+  const ofTexts = (texts: readonly string[]) => texts.map((text) => parseBareAddress(text)?.family);
+  const first = (families: readonly (Family | undefined)[]) => families.find((family) => family);
+  switch (line.directive.words[0].value) {
+    case 'virtual_ipaddress':
+      return first(entries.map((entry) => addresses.get(entry)));
+    case 'unicast_peer':
+      return first(ofTexts(entries.map(({ directive }) => directive.words[0].value)));
+    case 'unicast_src_ip':
+    case 'mcast_src_ip':
+    case 'mcast_dst_ip':
+      return parseBareAddress(argumentOf(line))?.family;
+    case 'use_ipvlan':
+      return first(ofTexts(argumentsOf(line)));
+    case 'native_ipv6':
+      return 'ipv6';
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * The first `version` is used, and native_ipv6 means 3. An IPv6 instance refuses 2 once its family is known, after the line
+ * that decides it; one that has 2 before that keeps it, except in strict mode.
+ */
+function readVersion(
+  block: BoundDirective,
+  decides: BoundDirective | undefined,
+  family: Family,
+  log: ReadingLog,
+): Setting<2 | 3> | undefined {
+  let own: Setting<2 | 3> | undefined;
+  for (const line of childrenNamed(block, 'version', 'native_ipv6')) {
+    const isDecided = decides !== undefined && block.children.indexOf(decides) < block.children.indexOf(line);
+    if (line.directive.words[0].value === 'native_ipv6') {
+      if (isDecided && family === 'ipv4') log.ignore(line, 'The instance is IPv4 already.');
+      else own = { value: 3, from: line };
+      continue;
+    }
+    const given = usedValue(readLenientWhole(line));
+    const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
+    if (given === undefined || (earlier !== undefined && earlier !== given)) {
+      const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
+      log.refuse(line, reason, undefined, { help: 'delete the line' });
+    } else if (own) log.ignore(line, 'The version is already set.');
+    else own = { value: given === 2 ? 2 : 3, from: line };
+  }
+  return own;
+}
+
+/**
+ * unicast_src_ip and mcast_src_ip set the same thing: the last one is used, and an invalid one clears it. Where none
+ * is given, an address after use_ipvlan is the source too.
+ */
+function readSource(block: BoundDirective, family: Family, log: ReadingLog): Setting<IpAddress | undefined> {
+  const ofIpvlan = childrenNamed(block, 'use_ipvlan')
+    .flatMap((line) => argumentsOf(line).flatMap((word) => parseBareAddress(word) ?? []))
+    .find((address) => address.family === family);
+  const read = (line: BoundDirective): Reading<IpAddress | undefined> => {
+    const value = parseBareAddress(argumentOf(line));
+    if (value?.family === family) return { value };
+    return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
+  };
+  return log.last(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, read);
+}
+
+function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
+  const held = new Set<string>();
+  return entriesOf(block, 'unicast_peer').flatMap((from) => {
+    const text = from.directive.words[0].value;
+    const address = parseBareAddress(text);
+    if (address?.family !== family) {
+      const reason = address ? otherFamily : 'not an address';
+      log.say(from, keepalivedFindings.entryDropped, {
+        fate: `Keepalived skips ${text}: it is ${reason}.`,
+        summary: `unicast_peer ${text} is ${reason}`,
+        detail: 'Keepalived reports the entry and skips it.',
+        help: 'give the address of the peer, without a prefix length',
+      });
+      return [];
+    }
+    checkPeerTtl(from, log);
+    const key = addressKey(address);
+    // From 2.3.3 on one that is listed already is dropped (run with 2.3.3).
+    if (held.has(key) && isAtLeast(log.release, '2.3.3')) {
+      log.ignore(from, `The peer ${address.text} is listed already.`);
+      return [];
+    }
+    held.add(key);
+    return [{ address, from }];
+  });
+}
+
+function keepFamily({ address, from }: VirtualAddress, family: Family, log: ReadingLog): boolean {
+  if (address.family === family) return true;
+  log.say(from, keepalivedFindings.wrongFamily, {
+    fate: `The instance is ${family}; Keepalived drops an address of the other family.`,
+    summary: `${address.text} is dropped: the instance is ${family === 'ipv4' ? 'IPv4' : 'IPv6'}`,
+    detail:
+      'The first address of an instance decides its family: in virtual_ipaddress Keepalived reports an address of the other one and ignores it.',
+    help: 'put it into virtual_ipaddress_excluded, or into an instance of its own',
+  });
+  return false;
+}
+
+/** Up to 1.2.19 an instance holds so many addresses of virtual_ipaddress (a constant of its source). */
+const mostAddresses = 20;
+
+/** Those of virtual_ipaddress that its release holds, then those of virtual_ipaddress_excluded. */
+function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
+  const held = withoutRepeats(addresses, log);
+  const announced = held.filter(({ excluded }) => !excluded);
+  const surplus = isAtLeast(log.release, '1.2.20') ? [] : announced.splice(mostAddresses);
+  for (const { from } of surplus)
+    log.ignore(from, `Up to 1.2.19 Keepalived uses the first ${mostAddresses} addresses of an instance.`);
+  const [first] = surplus;
+  if (first) {
+    log.say(first.from, keepalivedFindings.addressLimit, {
+      summary: `an instance has at most ${mostAddresses} addresses: those from ${first.address.text} on are dropped`,
+      detail: 'Up to 1.2.19 an advert has no room for more, and Keepalived drops the rest.',
+      help: 'put the others into virtual_ipaddress_excluded, or into an instance of their own',
+    });
+  }
+  return [...announced, ...held.filter(({ excluded }) => excluded)];
+}
+
+/**
+ * From 2.3.3 on an address that the instance has already is dropped; before, it is kept twice. On another interface
+ * it is another address if one of the two is excluded from the adverts (vip_is_duplicate, 2.3.3 to 2.4.3).
+ */
+function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): readonly VirtualAddress[] {
+  if (!isAtLeast(log.release, '2.3.3')) return addresses;
+  const held = new Map<string, VirtualAddress[]>();
+  return addresses.filter((candidate) => {
+    const { address, device, excluded, from } = candidate;
+    const key = addressKey(address);
+    const same = held.get(key) ?? [];
+    const earlier = same.find((other) => other.device === device || !(other.excluded || excluded));
+    if (!earlier) return held.set(key, [...same, candidate]);
+    log.say(from, keepalivedFindings.repeatedAddress, {
+      fate: `The instance has ${address.text} already; Keepalived drops the entry.`,
+      summary: `${address.text} is dropped: the instance has it already`,
+      detail: 'From 2.3.3 on Keepalived reports the entry and ignores it.',
+      notes: [{ text: 'this one is used', at: earlier.from.directive.span }],
+      help:
+        earlier.device === device
+          ? 'delete one of the two'
+          : 'put it into virtual_ipaddress_excluded, where it may be on another interface',
+    });
+    return false;
+  });
+}
+
+/** `min_ttl N max_ttl N` after a peer. What cannot be read is reported; a word that is neither ends the reading. */
+function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
+  const words = entry.directive.words.slice(1);
+  for (let index = 0; index < words.length; index += 2) {
+    const [name, number] = [words[index]?.value, words[index + 1]?.value];
+    const value = number === undefined ? undefined : readStrictWhole(number, 0, 255);
+    const isKnown = name === 'min_ttl' || name === 'max_ttl';
+    if (value !== undefined && isKnown) continue;
+    log.say(entry, keepalivedFindings.optionDropped, {
+      summary: `'${name} ${number ?? ''}' of a peer is not used`,
+      detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255; the peer stays.',
+      help: 'correct the option, or remove it',
+    });
+    if (number === undefined || value !== undefined) break;
+  }
+}

@@ -1,0 +1,79 @@
+import { configuredIn } from '../../cluster/failover-cluster.ts';
+import type { Announcement } from '../../keepalived/instances/announcement.ts';
+import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
+import { fatesOf, type RuleFate } from '../contribution.ts';
+import { wayOutOf } from '../default-fates.ts';
+import type { Rule } from '../rule.ts';
+import type { MovingAddress, MovingGroup } from './moving-group.ts';
+
+/** The default of IPaddr2, which is Keepalived's too (resource-agents 4.7 to 4.16). The kp2pcm agent has the same. */
+const usualCount = 5;
+
+export const announcement: Rule = {
+  name: 'announcement',
+  sentence:
+    'how often a new active node announces an address, and whether it repeats that, become arp_count and arp_count_refresh of its agent',
+  apply({ cluster, groups }) {
+    const addresses = groups.flatMap((group) => group.addresses);
+    const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
+    const wayOut = wayOutOf('vrrp_instance', 'garp_master_refresh').replace(
+      'vip-192.0.2.10',
+      example?.id ?? '',
+    );
+    const own = groups.flatMap(({ source }) => configuredIn(source));
+    const defaults = cluster.configurations.map(({ globals }) => globals);
+    const first = [...own, ...defaults].flatMap((settings) => fatesOfLines(settings.announcement, wayOut));
+    const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
+      ...secondBursts(globals.announcement, users, wayOut),
+      ...users.flatMap((user) => secondBursts(user.announcement, [user], wayOut)),
+    ]);
+    return { fates: [...first, ...second] };
+  },
+};
+
+/**
+ * The parameters for the announcements of an address; none where the agent's defaults are Keepalived's. Where nodes differ,
+ * the largest numbers: one announcement more does no harm.
+ */
+export function announcementAttributes(group: MovingGroup, moving: MovingAddress): Record<string, string> {
+  const instance = group.source.instances.find(({ addresses }) => addresses.includes(moving.address));
+  const told = instance?.members.map(({ configured }) => configured.announcement) ?? [];
+  if (told.length === 0) return {};
+  const count = Math.max(...told.map(({ repeat }) => repeat.value));
+  const refreshing = told.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
+  const again = Math.max(0, ...refreshing.map(({ refreshRepeat }) => refreshRepeat.value));
+  return {
+    ...(count !== usualCount && { arp_count: String(count) }),
+    ...(refreshing.length > 0 && { arp_count_refresh: String(again) }),
+  };
+}
+
+/** The line for a second announcement after a takeover, where all instances that use it repeat announcements anyway. */
+function secondBursts(
+  { delaySeconds: { from } }: Announcement,
+  users: readonly Pick<VrrpInstance, 'announcement'>[],
+  wayOut: string,
+): RuleFate[] {
+  const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
+  // vrrp_min_garp sets several numbers.
+  if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
+  return fatesOf(
+    [from],
+    'approximate',
+    'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce them again at each of their monitors, every 10 s (arp_count_refresh).',
+    wayOut,
+  );
+}
+
+function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, wayOut: string): RuleFate[] {
+  const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
+  const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
+  // vrrp_min_garp sets several numbers; it is handled separately.
+  const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
+  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
+  const refreshing =
+    refreshSeconds.value === 0
+      ? fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.')
+      : fatesOf(lines, 'approximate', again, wayOut);
+  return [...fatesOf([repeat.from], 'equivalent', burst), ...refreshing];
+}
