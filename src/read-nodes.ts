@@ -1,6 +1,6 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { inOwnTree } from '../grammar/reader/includes.ts';
+import { inOwnTree } from '../grammar/reader/paths.ts';
 import { type NodeText, readNode } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileTree } from '../grammar/source/file-tree.ts';

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
@@ -272,6 +272,16 @@ const longFiles: Readonly<Record<string, string>> = {
 };
 
 describe('the files', () => {
+  it('have the text that each mistake of npm run mistakes replaces, once', () => {
+    const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
+    const mistakes = [...read('test/tools/mistakes.txt').matchAll(/^(\S+) (\S+).*\n- (.*)$/gm)];
+    const lost = mistakes.filter(
+      ([, file = '', test = '', text = '']) =>
+        read(file).split(text).length !== 2 || !existsSync(new URL(test, root)),
+    );
+    expect([mistakes.length > 50, lost.map(([all]) => all)]).toEqual([true, []]);
+  });
+
   it('have names that promise something', () => {
     const empty = /(?:^|[-/])(?:utils?|helpers?|common|misc|managers?|types|stuff|shared)(?:[-./]|$)/;
     expect([...product, ...tests, ...templates].filter(({ path }) => empty.test(path))).toEqual([]);

@@ -1,4 +1,4 @@
-import { compareText, type Diagnostic, type Reported, report, type Span } from '../source/diagnostic.ts';
+import { type Diagnostic, type Reported, report, type Span } from '../source/diagnostic.ts';
 import { binaryFormInWords, type FileContent, type FileTree, type Unreadable } from '../source/file-tree.ts';
 import { entryIn } from '../source/grouped.ts';
 import { isAtLeast, type Release } from '../source/release.ts';
@@ -7,56 +7,7 @@ import { cursorOf, type FileCursor, formNotKnown, takes } from './file-lines.ts'
 import { remarksOn } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
-
-/** Paths of the file tree are POSIX paths: these few functions spare the reader Node's path module. */
-
-export function directoryOf(path: string): string {
-  const slash = path.lastIndexOf('/');
-  if (slash < 0) return '';
-  return slash === 0 ? '/' : path.slice(0, slash);
-}
-
-/** `path` seen from `directory`; an absolute one stays what it is. */
-function resolvePath(directory: string, path: string): string {
-  const joined = path.startsWith('/') || directory === '' ? path : `${directory}/${path}`;
-  const absolute = joined.startsWith('/');
-  const parts: string[] = [];
-  for (const part of joined.split('/')) {
-    if (part === '' || part === '.') continue;
-    if (part === '..' && parts.length > 0 && parts.at(-1) !== '..') parts.pop();
-    else if (part !== '..' || !absolute) parts.push(part);
-  }
-  return (absolute ? '/' : '') + parts.join('/');
-}
-
-/**
- * The directory that `${_PWD}` has on the production host: configurations are read from wherever they were copied to,
- * but they belong below /etc/keepalived, Keepalived's own directory.
- */
-export function productionDirectory(mainPath: string, path: string): string {
-  const directory = directoryOf(path);
-  if (directory.startsWith('/')) return directory;
-  const base = partsOf(directoryOf(mainPath));
-  const parts = partsOf(directory);
-  const differs = base.findIndex((part, index) => part !== parts[index]);
-  const shared = differs < 0 ? base.length : differs;
-  const upwards = base.slice(shared).map(() => '..');
-  return resolvePath('/etc/keepalived', [...upwards, ...parts.slice(shared)].join('/'));
-}
-
-/** Where an absolute path of a node lies in its own tree, of which the main file is in /etc/keepalived. */
-export function inOwnTree(mainPath: string, absolute: string): string {
-  const parts = partsOf(resolvePath('/', absolute).slice(1));
-  const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;
-  return resolvePath(
-    directoryOf(mainPath),
-    [...Array(2 - shared).fill('..'), ...parts.slice(shared)].join('/'),
-  );
-}
-
-function partsOf(directory: string): string[] {
-  return directory === '' ? [] : directory.split('/');
-}
+import { directoryOf, inOwnTree, resolvePath } from './paths.ts';
 
 const reasons: Record<Unreadable, string> = {
   missing: 'does not exist',
@@ -320,90 +271,4 @@ export function filesInReverse(at: Span): Diagnostic {
     at,
     help: 'write one include line for each file, or one with a wildcard',
   });
-}
-
-/** What globbing needs to see of a disk. Directories are paths without a final slash, `''` for the root of the tree. */
-interface Directories {
-  /** The names in a directory, without `.` and `..`; empty if it is none or may not be read. */
-  list(directory: string): readonly string[];
-  exists(path: string): boolean;
-  isDirectory(path: string): boolean;
-}
-
-/**
- * The paths that match a glob(7) pattern with braces, as glibc's GLOB_BRACE gives them: each alternative of the braces in
- * the order written, the matches of each sorted. A wildcard does not match a leading dot.
- */
-export function globPaths(pattern: string, directories: Directories): string[] {
-  return expandBraces(pattern).flatMap((alternative) => matchPath(alternative, directories));
-}
-
-function matchPath(pattern: string, directories: Directories): string[] {
-  const absolute = pattern.startsWith('/');
-  const segments = pattern.split('/').filter((segment) => segment !== '');
-  let found = [absolute ? '/' : ''];
-  segments.forEach((segment, index) => {
-    const last = index === segments.length - 1;
-    const matches = segmentMatcher(segment);
-    found = found.flatMap((directory) => {
-      if (typeof matches === 'string') {
-        const path = join(directory, matches);
-        return !last || directories.exists(path) ? [path] : [];
-      }
-      const paths = directories
-        .list(directory)
-        .filter(matches)
-        .map((name) => join(directory, name));
-      return last ? paths : paths.filter((path) => directories.isDirectory(path));
-    });
-  });
-  return segments.length === 0 ? [] : found.sort(compareText);
-}
-
-function join(directory: string, name: string): string {
-  if (directory === '' || directory === '/') return directory + name;
-  return `${directory}/${name}`;
-}
-
-/** A predicate for names, or the plain name when the segment holds no wildcard. */
-function segmentMatcher(segment: string): string | ((name: string) => boolean) {
-  if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
-  const pattern = patternOf(segment);
-  const dotted = /^\\?\./.test(segment);
-  return (name) => (dotted || !name.startsWith('.')) && pattern.test(name);
-}
-
-/** `\x`, `[a-z]`, `[!a]`, `[^a]`, `[[:digit:]]`, or any character; a bracket that is not closed is one. */
-const signs = /\\(.)|\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^\]])*)\]|./gsu;
-
-function patternOf(segment: string): RegExp {
-  const parts = [''];
-  for (const [sign, quoted, negation, set] of segment.matchAll(signs)) {
-    if (sign === '*') parts.push('');
-    else if (sign === '?') parts.push(`${parts.pop()}.`);
-    else if (set === undefined) parts.push(parts.pop() + literal(quoted ?? sign));
-    else parts.push(`${parts.pop()}[${negation && '^'}${characterSet(set)}]`);
-  }
-  const [first = '', ...others] = parts;
-  const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // Behind a star the first place that fits is taken for good, as a lookahead does: many stars take no longer than few.
-  const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
-  return new RegExp(`^${first}${between}${last}$`, 'su');
-}
-
-const classes: Readonly<Record<string, string>> = {
-  ...{ alpha: 'A-Za-z', digit: '0-9', alnum: 'A-Za-z0-9', lower: 'a-z', upper: 'A-Z' },
-  ...{ space: '\\s', punct: '!-/:-@[-`{-~', xdigit: '0-9A-Fa-f' },
-};
-
-function characterSet(set: string): string {
-  return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
-    if (name !== undefined) return entryIn(classes, name) ?? '';
-    if (single !== undefined) return literal(single);
-    return from <= to ? `${literal(from)}-${literal(to)}` : '';
-  });
-}
-
-function literal(character: string): string {
-  return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }

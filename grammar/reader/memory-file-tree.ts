@@ -1,5 +1,5 @@
 import type { FileContent, FileTree } from '../source/file-tree.ts';
-import { globPaths } from './includes.ts';
+import { globPaths } from './glob.ts';
 
 /** A file tree of texts that are there already, by their paths. */
 export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTree {

@@ -20,14 +20,12 @@ import {
 import { readerFindings } from './findings.ts';
 import {
   childrenReadTwice,
-  directoryOf,
   filesInReverse,
   filesWaitForRounds,
   includeReadTwice,
   isInclude,
   openFile,
   openInclude,
-  productionDirectory,
   type ReadRequest,
 } from './includes.ts';
 import {
@@ -38,6 +36,7 @@ import {
   type ReaderLine,
   sliceMapped,
 } from './logical-text.ts';
+import { directoryOf, productionDirectory } from './paths.ts';
 
 /** One node's configuration as Keepalived's line reader delivers it. */
 export interface NodeText {

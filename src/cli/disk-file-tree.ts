@@ -10,7 +10,8 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { globPaths, inOwnTree } from '../../grammar/reader/includes.ts';
+import { globPaths } from '../../grammar/reader/glob.ts';
+import { inOwnTree } from '../../grammar/reader/paths.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
 import { ifReadable } from './if-readable.ts';

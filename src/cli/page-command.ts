@@ -2,9 +2,9 @@ import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { GivenPage } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
+import { passing } from './bundle-origin.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { translateFiles } from './translate-files.ts';
-import { passing } from './write-bundle.ts';
 
 /** `kp2pcm page [FILES…]`: the page as one file, with these configurations in it, but without their passwords. */
 export async function runPage(session: Session): Promise<CommandResult> {

@@ -13,19 +13,12 @@ import { addressFormsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
+import { givenArguments, missedOptions, reasonsOfDifference, remembered } from './bundle-origin.ts';
 import { compare, loadBundle, readBundle } from './diff-command.ts';
 import { ifReadable } from './if-readable.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
-import {
-  changedLines,
-  type EditedFile,
-  givenArguments,
-  missedOptions,
-  reasonsOfDifference,
-  remembered,
-  writeBundle,
-} from './write-bundle.ts';
+import { changedLines, type EditedFile, writeBundle } from './write-bundle.ts';
 
 /** `kp2pcm FILES…` */
 export async function runTranslate(given: Session): Promise<CommandResult> {

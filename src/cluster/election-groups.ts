@@ -173,7 +173,7 @@ function memberOf(
     priority: priority.value,
     preempts: preempts.value,
     ...(startsAsMaster(vrrp, release) && { takesAtStart: true }),
-    ...(priority.value === 255 && ownersGiveWay(release) && { givesWayToOwner: true }),
+    ...(priority.value === ownerPriority && ownersGiveWay(release) && { givesWayToOwner: true }),
     preemptDelayMs: vrrp.preemptDelayMs.value,
     version: vrrp.version.value,
     advertIntervalMs: advertIntervalMs.value,

@@ -5,7 +5,7 @@ import { companionFindings } from '../companion/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
-import { verifyFindings } from '../verify/deviations.ts';
+import { verifyFindings } from '../verify/findings.ts';
 
 /** Messages about the command line, and about the files to write or compare. */
 export const useFindings = findings({

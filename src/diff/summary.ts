@@ -1,5 +1,5 @@
 import { entryIn } from '../../grammar/source/grouped.ts';
-import { reportChecks } from '../emit/report-fates.ts';
+import { reportChecks } from '../emit/report-checks.ts';
 import { listOf } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';

@@ -2,8 +2,8 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { plainDiagnostic } from '../diagnostics/render-for-programs.ts';
 import { type MadeInterface, macText, virtualInterfacesOf } from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
-import type { CheckDefaults, Forwarding, VirtualServerGroup } from '../keepalived/lvs/lvs-configuration.ts';
 import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
+import type { CheckDefaults, Forwarding, VirtualServerGroup } from '../keepalived/lvs/virtual-service.ts';
 import type {
   GlobalDefinitions,
   NodeConfiguration,

@@ -12,19 +12,14 @@ import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { usualNode } from '../verify/placement-model.ts';
 import { renderTemplate } from './render.ts';
+import { reportChecks } from './report-checks.ts';
 import {
-  commandsOn,
-  exampleCall,
   fatesInWords,
   filesInWords,
   groupFates,
   isMissingInclude,
-  isOfNotifyScript,
   manualFatesWithoutStep,
   reportApproximations,
-  reportChecks,
-  reportNotifyScripts,
-  reportUnstopped,
 } from './report-fates.ts';
 import {
   clusterShape,
@@ -37,6 +32,13 @@ import {
   signsIn,
   silentAddresses,
 } from './report-instances.ts';
+import {
+  commandsOn,
+  exampleCall,
+  isOfNotifyScript,
+  reportNotifyScripts,
+  reportUnstopped,
+} from './report-notify.ts';
 import { explainQuorum, minorityInWords } from './report-quorum.ts';
 import { isAgent, requiredBy } from './scripts.ts';
 

@@ -3,7 +3,7 @@ import type { Release } from '../../grammar/source/release.ts';
 import type { GlobalDefinitions } from './global-settings.ts';
 import type { SyncGroup } from './instances/sync-group.ts';
 import type { VrrpInstance } from './instances/vrrp-instance.ts';
-import type { LvsConfiguration } from './lvs/lvs.ts';
+import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
 import type { RealServer } from './lvs/virtual-server.ts';
 import type { StaticEntries } from './routing/static-entries.ts';
 import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracked-objects.ts';

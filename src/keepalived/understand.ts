@@ -6,7 +6,7 @@ import { readGlobals } from './global-settings.ts';
 import { checkInterfaceSettings, copiedInterfaces } from './instances/interfaces.ts';
 import { readSyncGroup, settleMembers, settleSyncGroups } from './instances/sync-group.ts';
 import { readVrrpInstance } from './instances/vrrp-instance.ts';
-import { readLvs } from './lvs/lvs.ts';
+import { readLvs } from './lvs/lvs-configuration.ts';
 import { mistakesIn } from './mistakes/index.ts';
 import { untrackedScripts } from './mistakes/scripts.ts';
 import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configuration.ts';

@@ -226,7 +226,7 @@ vrrp_instance: use_ipvlan
     approximate: Keepalived had the addresses on an ipvlan interface, which has the MAC address of its base interface. They move to the base interface, so the MAC address stays the same for neighbours.
     workaround: Nothing needs doing for neighbours. Firewall rules, sysctls and programs that use the name of the ipvlan interface must use the base interface instead, from the cutover on.
 vrrp_instance: virtual_routes
-    equivalent: The master had these routes. Each becomes a resource in the group, after the addresses: an ocf:heartbeat:Route where that agent supports it, else one of the kp2pcm agent, which supports all options.
+    equivalent: The master had these routes. Each becomes a resource of the kp2pcm agent in the group, after the addresses; with --addresses single an ocf:heartbeat:Route where that agent supports it.
     also: exact
 vrrp_instance: virtual_rules
     equivalent: The master had these policy rules. Each becomes a resource of the kp2pcm agent in the group, after the addresses and the routes.
@@ -482,7 +482,7 @@ export function isCheckerSetting(path: readonly string[]): boolean {
 
 /**
  * The fates with names of the plan instead of the examples of their default fates, so that their commands can be run: the
- * tables do not know the plan.
+ * table does not know the plan.
  */
 export function withPlanNames(
   fates: readonly Fate[],

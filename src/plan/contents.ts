@@ -105,12 +105,14 @@ const forms: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
+  // Of a group that moves routes alone.
+  'ocf:heartbeat:Route': 'single',
 };
 
 /** The agents of kp2pcm whose metadata name the actions of a migration. */
 export const ableToMigrate = /^ocf:kp2pcm:(?:IPaddr2|address|addresses|vmac|route|rule)$/;
 
-/** By group, of those with addresses. */
+/** By group, of those whose agents show it. */
 export function addressFormsOf({ resources }: Plan): ReadonlyMap<string, AddressForm> {
   const byId = new Map(
     resources.flatMap((resource) =>

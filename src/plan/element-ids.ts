@@ -57,7 +57,7 @@ export function attributeName(prefix: string, name: string): string {
 }
 
 /**
- * Attribute rules have ids made from those of their group and their check: `VI_1-link-eth0`. An instance may have the same
+ * Attribute rules have ids made from those of their group and their check: `VI_1-interface-eth0`. An instance may have the same
  * name; then the rule's id gets a number. pcs derives all other constraint ids by itself.
  */
 export function distinctRuleIds(

@@ -1,4 +1,4 @@
-import { type Diagnostic, findings } from '../../grammar/source/diagnostic.ts';
+import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import {
   type Contender,
@@ -18,62 +18,6 @@ import {
   type PlanInstance,
   placeOf,
 } from '../plan/plan.ts';
-
-/** Messages of a verification, in addition to its result. */
-export const verifyFindings = findings({
-  toolMissing: `KP422 error: a program that verify needs is not installed
-    verify checks the migration’s configuration with crm_verify, and simulates failures with crm_simulate. On Debian and Ubuntu: apt-get install pacemaker-cli-utils; on Fedora and RHEL: dnf install pacemaker-cli. It needs neither a running cluster nor root.`,
-  toolFailed: `KP423 error: a program that verify runs has failed
-    crm_verify refused the configuration that --emit cib prints, or crm_simulate failed. An agent or a unit that is not installed on this machine does not stop verify.`,
-  // No longer reported; explain still answers for the logs that have it.
-  agentMissing: `KP336 note: an agent is not installed here
-    Only earlier versions report this, whose verify ran pcs. The nodes need the agent or systemd unit before the migration; migrate.sh checks this on each node.`,
-  peersNotKnown: `KP424 error: verify needs the configurations of all nodes
-    Without the priorities of all nodes, verify cannot predict Keepalived’s election. Give the files of all nodes: kp2pcm verify lb1=lb1.conf lb2=lb2.conf`,
-});
-
-/** This number of addresses is enough to show that a group moves as a whole. */
-const kept = 2;
-
-/**
- * A configuration and its plan with a few addresses of each group: the time that crm_simulate takes grows with the square of
- * them (240 addresses: 10 s of processor time for one start). The others have no constraints of their own, and are where the
- * group is. What they wanted to stay, those that are left want together.
- */
-export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
-  const { constraints, colocations, orders } = plan;
-  const bound = new Set([
-    ...constraints.map(({ resource }) => resource),
-    ...colocations.flatMap(({ resource, with: other }) => [resource, other]),
-    ...orders.flatMap(({ first, second }) => [first, second]),
-  ]);
-  const surplus = new Set(
-    plan.instances.flatMap(({ addresses }) =>
-      [...new Set(addresses.map(({ resource }) => resource))].filter((id) => !bound.has(id)).slice(kept),
-    ),
-  );
-  const stays = new Map<string, number>();
-  const resources = plan.resources.flatMap((resource): Plan['resources'] => {
-    if (surplus.has(resource.id)) return [];
-    if (resource.kind !== 'group') return [resource];
-    const members = resource.members.filter((id) => !surplus.has(id));
-    const stickiness = Number(resource.meta['resource-stickiness'] ?? 0);
-    stays.set(
-      `${resource.id}-meta_attributes-resource-stickiness`,
-      Math.ceil((stickiness * resource.members.length) / members.length),
-    );
-    return [{ ...resource, members }];
-  });
-  const smaller = cib
-    .replace(/<primitive [^>]*?\bid="([^"]*)"[^>]*?(?:\/>|>[\s\S]*?<\/primitive>)/g, (element, id) =>
-      surplus.has(id) ? '' : element,
-    )
-    .replace(/<nvpair [^>]*?\bid="([^"]*)"[^>]*>/g, (pair, id) => {
-      const score = stays.get(id);
-      return score === undefined ? pair : pair.replace(/ value="[^"]*"/, ` value="${score}"`);
-    });
-  return { cib: smaller, plan: { ...plan, resources } };
-}
 
 /**
  * A difference that the plan announces: the election as it would be if Keepalived did what the announcement says of

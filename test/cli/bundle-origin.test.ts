@@ -201,4 +201,14 @@ describe('the resources of addresses in a bundle', () => {
     expect(await resources('many', many(1))).toEqual(['vips-VI_1']);
     expect(await resources('many', many(1), '--addresses', 'migrating')).toEqual(['ip-VI_1']);
   });
+
+  test('keep the agent of routes in a group that has no address', async () => {
+    const route = 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}';
+    const text = configuration(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
+    await resources('routes', text, '--addresses', 'single');
+    await resources('routes', text);
+    expect(readFileSync(path('routes', 'migrate.sh'), 'utf8')).toMatch(
+      /resource create \S+ ocf:heartbeat:Route/,
+    );
+  });
 });

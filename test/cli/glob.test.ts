@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { expandBraces } from '../../grammar/reader/definitions.ts';
-import { globPaths } from '../../grammar/reader/includes.ts';
+import { globPaths } from '../../grammar/reader/glob.ts';
 
 test.each([
   ['*.conf', ['a.conf', 'b.conf']],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { withAttributes, withNodes } from '../../src/verify/placement-model.ts';
+import { withAttributes, withNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpPair } from '../vrrp-instance.ts';

@@ -5,12 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
 import { placementKey, placementsIn } from '../../src/verify/compare.ts';
-import {
-  type Attributes,
-  withAttributes,
-  withNodes,
-  withReturned,
-} from '../../src/verify/placement-model.ts';
+import { type Attributes, withAttributes, withNodes, withReturned } from '../../src/verify/simulated-cib.ts';
 import { requireTool } from '../require-tool.ts';
 import { onlyBest, pair } from './delayed-pair.ts';
 

@@ -9,17 +9,14 @@ import {
   type Scheduler,
   type VerificationSubject,
 } from '../../verify/compare.ts';
-import { withFewerAddresses } from '../../verify/deviations.ts';
 import {
   attributesOn,
   mostChanges,
   RunningServices,
   type WatchedAttribute,
   watchedAttributes,
-  withAttributes,
-  withNodes,
-  withReturned,
 } from '../../verify/placement-model.ts';
+import { withAttributes, withFewerAddresses, withNodes, withReturned } from '../../verify/simulated-cib.ts';
 
 /** A program ended with an error; the message has its last lines. */
 export class ProgramFailed extends Error {}

@@ -19,7 +19,7 @@ import {
   readWhole,
   usedValue,
 } from '../words/reading-log.ts';
-import type { CheckDefaults, ServerContext } from './lvs-configuration.ts';
+import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
 /** Microseconds in an unsigned number of 32 bits. */
 const longestConnectMs = 4_294_967.295;

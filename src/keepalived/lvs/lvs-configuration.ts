@@ -1,158 +1,67 @@
 import { keepalivedFindings } from '../findings.ts';
-import type { TrackedFile } from '../tracking/tracked-objects.ts';
+import type { Definitions, TrackedFile } from '../tracking/tracked-objects.ts';
 import type { ScriptUser } from '../tracking/vrrp-script.ts';
-import { fateWithoutWord, missingWord } from '../words/bind.ts';
-import { argumentOf, type BoundDirective } from '../words/bound-directive.ts';
-import {
-  bitsOf,
-  type Family,
-  formatIpAddress,
-  type IpAddress,
-  parseBareAddress,
-  readMark,
-  readServerAddress,
-} from '../words/ip-address.ts';
-import type { ReadingLog } from '../words/reading-log.ts';
+import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
+import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
+import { readVirtualServer, type VirtualServer } from './virtual-server.ts';
+import { readVirtualServerGroup } from './virtual-service.ts';
 
-/** What the clients of a service address: an address with port, a firewall mark, or several of these. */
-export type Service =
-  | { readonly kind: 'address'; readonly address: IpAddress; readonly port: number }
-  | { readonly kind: 'fwmark'; readonly mark: number }
-  | { readonly kind: 'group'; readonly group: VirtualServerGroup };
+/** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
+export type LvsConfiguration = ReturnType<typeof readLvs>;
 
-export type Protocol = 'TCP' | 'UDP' | 'SCTP';
-
-/** How packets reach a real server. */
-export interface Forwarding {
-  readonly method: 'NAT' | 'DR' | 'TUN';
-  /** The words after the method; only for TUN. */
-  readonly tunnel: Tunnel;
-}
-
-export interface Tunnel {
-  readonly type: 'ipip' | 'gue' | 'gre';
-  /** Of a gue tunnel; else 0. */
-  readonly port: number;
-  readonly checksum: 'nocsum' | 'csum' | 'remcsum';
-}
-
-/** What real servers and their checkers inherit. */
-export interface CheckDefaults {
-  readonly delayLoopMs: number;
-  readonly connectTimeoutMs: number;
-  /** Undefined: each kind of checker has its own default; so for the next two. */
-  readonly retry?: number | undefined;
-  readonly delayBeforeRetryMs?: number | undefined;
-  readonly warmupMs?: number | undefined;
-  /** Down until the first check succeeds. */
-  readonly alpha: boolean;
-}
-
-/** What servers and checkers take from the rest of the file. */
-export interface ServerContext {
-  readonly groups: ReadonlyMap<string, VirtualServerGroup>;
-  /** smtp_alert of global_defs, if it is set there. */
-  readonly smtpAlert: boolean | undefined;
-  readonly scriptUser: ScriptUser | undefined;
-  /** What checkers may track: the files and BFD sessions defined before them in the text. */
-  readonly files: ReadonlyMap<string, TrackedFile>;
-  readonly bfdInstances: ReadonlySet<string>;
-  readonly log: ReadingLog;
-}
-
-export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServerGroup>>;
-
-/** Reads a virtual_server_group block. Undefined where Keepalived removes the group. */
-export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
-  const name = argumentOf(block);
-  const ranges: Exclude<ReturnType<typeof readRange>, string>[] = [];
-  const marks: Exclude<ReturnType<typeof readGroupMark>, string>[] = [];
-  for (const entry of block.children) {
-    if (entry.kind !== 'entry' || entry.verdict) continue;
-    const { words } = entry.directive;
-    const isMark = words[0].value === 'fwmark';
-    if (isMark && words.length === 1) {
-      log.ignore(entry, fateWithoutWord(log.release));
-      log.add(missingWord(entry.directive, 'fwmark', log.release));
-      continue;
-    }
-    const read = isMark ? readGroupMark(entry) : readRange(entry);
-    if (typeof read === 'string') {
-      log.say(entry, keepalivedFindings.groupEntryDropped, {
-        fate: `${read}; Keepalived ignores the entry.`,
-        summary: `an entry of virtual_server_group ${name} is ignored: ${read}`,
-        detail: 'Keepalived reports it and continues with the others.',
-        help: 'write ADDRESS [PORT], FIRST-LAST [PORT], NETWORK/LENGTH [PORT] or fwmark NUMBER [inet|inet6]',
-      });
-    } else if ('mark' in read) marks.push(read);
-    else ranges.push(read);
+/** Reads all root blocks as the checker process does. */
+export function readLvs(
+  blocks: readonly BoundDirective[],
+  scriptUser: ScriptUser | undefined,
+  definitions: Definitions,
+  log: ReadingLog,
+) {
+  /** In the order of the text, without those that Keepalived removes. */
+  const virtualServerGroups = childrenNamed({ children: blocks }, 'virtual_server_group').flatMap(
+    (block) => readVirtualServerGroup(block, log) ?? [],
+  );
+  // Of two with one name the first is found.
+  const groups = new Map([...virtualServerGroups].reverse().map((group) => [group.name, group]));
+  const allFiles = new Map([...definitions.trackFiles.values()].map((file) => [file.directive, file]));
+  const allSessions = new Map(definitions.bfdInstances.map((bfd) => [bfd.directive, bfd]));
+  const [files, bfdInstances] = [new Map<string, TrackedFile>(), new Set<string>()];
+  const context = { groups, smtpAlert: readSmtpAlert(blocks, log), scriptUser, files, bfdInstances, log };
+  const virtualServers: VirtualServer[] = [];
+  for (const block of blocks) {
+    const [file, bfd] = [allFiles.get(block), allSessions.get(block)];
+    if (file) files.set(file.name, file);
+    if (bfd?.informs.checker) bfdInstances.add(bfd.name);
+    if (block.directive.words[0].value !== 'virtual_server') continue;
+    const server = readVirtualServer(block, context);
+    if (server) virtualServers.push(server);
   }
-  const all = [...ranges.map(({ first }) => first.family), ...marks.map(({ family }) => family)];
-  /** Those that its entries have; a mark without one has none. */
-  const families = (['ipv4', 'ipv6'] as const).filter((family) => all.includes(family));
-  let problem: string | undefined;
-  if (all.length === 0) problem = 'it has no entries';
-  else if (families.length > 1 && all.includes(undefined))
-    problem = 'it has IPv4, IPv6 and a firewall mark without a family';
-  if (problem === undefined) return { name, directive: block, ranges, marks, families };
-  log.say(block, keepalivedFindings.groupEntryDropped, {
-    fate: `Keepalived removes the group: ${problem}.`,
-    summary: `virtual_server_group ${name} is removed: ${problem}`,
-    detail: 'Keepalived reports it, and ignores each virtual server of the group.',
-    help: 'give it addresses, ranges or firewall marks of one family',
-  });
-  return undefined;
+  return { virtualServers, virtualServerGroups, sslClient: readSslClient(blocks, log) };
 }
 
-function readGroupMark(from: BoundDirective) {
-  const [, number = '', word] = from.directive.words.map(({ value }) => value);
-  const mark = readMark(number);
-  if (mark === undefined) return `'${number}' is not a firewall mark`;
-  if (word !== undefined && word !== 'inet' && word !== 'inet6') return `'${word}' is neither inet nor inet6`;
-  /** Undefined: whatever the real servers have. */
-  const family: Family | undefined = word && (word === 'inet' ? 'ipv4' : 'ipv6');
-  return { mark, family, from };
+/** smtp_alert_checker goes before smtp_alert, which is for VRRP too. */
+function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
+  const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
+  const read = (keyword: string) =>
+    log.last<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
+  return read('smtp_alert_checker') ?? read('smtp_alert');
 }
 
-/** Addresses with one port, where 0 is every port; of one address the last is the first. */
-function readRange(from: BoundDirective) {
-  const [text = '', portText] = from.directive.words.map(({ value }) => value);
-  const start = readServerAddress(text, portText);
-  if (!start) return `'${[text, portText].join(' ').trim()}' is not an address with a port`;
-  const { address: first, port } = start;
-  const last = text.includes('/') ? endOfNetwork(text, first) : endOfRange(text, first);
-  return typeof last === 'string' ? last : { first, last, port, from };
-}
-
-function endOfNetwork(text: string, first: IpAddress): IpAddress | string {
-  const length = text.slice(text.indexOf('/') + 1);
-  const bits = bitsOf(first.family);
-  const isLength = /^\+?\d+$/.test(length) && Number(length) > 0 && Number(length) <= bits;
-  if (!isLength) return `'${length}' is not a prefix length`;
-  const mask = (1n << BigInt(bits - Number(length))) - 1n;
-  if ((first.value & mask) !== 0n) return `${text} is an address within its network, not the network`;
-  return withValue(first, first.value | mask);
-}
-
-/** `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9` (the last group, in hexadecimal). */
-function endOfRange(text: string, first: IpAddress): IpAddress | string {
-  const dash = text.indexOf('-');
-  if (dash < 0) return first;
-  const end = text.slice(dash + 1);
-  const { family } = first;
-  if (end.includes(family === 'ipv4' ? '.' : ':')) {
-    const last = parseBareAddress(end);
-    if (last?.family !== family) return `'${end}' is not an ${family === 'ipv4' ? 'IPv4' : 'IPv6'} address`;
-    return last.value < first.value ? `${end} is before the first address` : last;
+/** How SSL_GET checks present themselves. The last SSL block is used. */
+function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
+  const all = childrenNamed({ children: blocks }, 'SSL');
+  const block = all.pop();
+  if (!block) return undefined;
+  for (const earlier of all) {
+    log.say(earlier, keepalivedFindings.overridden, {
+      fate: 'A later SSL block replaces this one.',
+      summary: 'this SSL block is replaced by a later one',
+      detail: 'Keepalived reports it and uses nothing of the earlier block.',
+      notes: [{ text: 'this one is used', at: block.directive.span }],
+    });
   }
-  const [base, limit] = family === 'ipv4' ? [10, 0xff] : [16, 0xffff];
-  const number = Number.parseInt(end, base) || 0;
-  if (number > limit) return `'${end}' is too large`;
-  const mask = BigInt(limit);
-  if ((first.value & mask) >= BigInt(number)) return `'${end}' is before the first address`;
-  return withValue(first, (first.value & ~mask) | BigInt(number));
-}
-
-function withValue({ family }: IpAddress, value: bigint): IpAddress {
-  return { family, value, text: formatIpAddress(family, value) };
+  for (const keyword of ['ca', 'certificate', 'key'])
+    log.last(block, keyword, '', (line) =>
+      argumentsOf(line).length === 0 ? { problem: 'it has no value' } : { value: argumentOf(line) },
+    );
+  return { directive: block };
 }

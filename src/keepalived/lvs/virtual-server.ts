@@ -32,7 +32,7 @@ import type {
   ServerContext,
   Service,
   Tunnel,
-} from './lvs-configuration.ts';
+} from './virtual-service.ts';
 
 /** No words after the method. */
 const plainTunnel: Tunnel = { type: 'ipip', port: 0, checksum: 'nocsum' };

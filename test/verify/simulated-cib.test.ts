@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
-import { withFewerAddresses } from '../../src/verify/deviations.ts';
+import { withFewerAddresses } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 

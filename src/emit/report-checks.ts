@@ -1,0 +1,49 @@
+import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
+import type { Plan, Primitive } from '../plan/plan.ts';
+
+/** What the agents that set a node attribute look at, by their parameters. */
+const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
+  'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
+    link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
+  'ocf:heartbeat:ethmonitor': ({ interface: link = '' }) => `link of ${link}`,
+  'ocf:kp2pcm:preempt-delay': ({ delay = '0' }) =>
+    delay === '0' ? 'start without a delay' : `the first ${delay} s after a start or after FAULT`,
+  'ocf:kp2pcm:track-file': ({ file = '' }) => `the number in ${file}`,
+  'ocf:kp2pcm:track-process': ({ process = '', quorum, quorum_max: most }) =>
+    [
+      `processes ${process}`,
+      ...(quorum ? [`at least ${quorum}`] : []),
+      ...(most ? [`at most ${most}`] : []),
+    ].join(', '),
+  'ocf:pacemaker:ping': ({ host_list: hosts = '' }) => `ping of ${hosts}`,
+};
+
+/** The checks of a plan: the agents that set a node attribute, each with the location rules that use it. */
+export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' | 'constraints'>) {
+  const rules = groupedBy(
+    constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
+    ({ attribute }) => attribute,
+  );
+  return resources.flatMap((resource) => {
+    const what = resource.kind === 'primitive' && entryIn(watched, resource.agent);
+    if (!what) return [];
+    const { id, attributes } = resource;
+    const own = rules.get(attributes['name'] ?? '') ?? [];
+    const effects = own.map(
+      ({ resource: group, node, origin }) =>
+        `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
+    );
+    return [{ id, what: what(attributes), timing: timingInWords(resource), effects: [...new Set(effects)] }];
+  });
+}
+
+function timingInWords({ agent, operations, attributes }: Primitive): string {
+  const monitor = operations.find(({ name }) => name === 'monitor');
+  const consecutive = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
+  const { interval, command, fall, rise } = attributes;
+  // The process that looks after it hears of a change. Up to 0.2.0 each monitor looked.
+  if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && interval === undefined)
+    return 'at once';
+  const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
+  return `every ${every ?? '?'}${consecutive('fall', fall)}${consecutive('rise', rise)}`;
+}
