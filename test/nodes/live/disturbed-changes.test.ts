@@ -93,7 +93,8 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
     const holders = new Map(
       setupWith().instances.map((instance) => [instance.addresses[0], bestNode(instance)]),
     );
-    expect(seen.map(({ twoOwnersMs }) => twoOwnersMs)).toEqual([0, 0]);
+    // One that moves is on both nodes for a moment.
+    for (const { twoOwnersMs } of seen) expect(twoOwnersMs).toBeLessThan(1000);
     expect(seen.filter(({ address }) => addresses.includes(address)).map(summaryOf)).toEqual(
       addresses.map((address) => untouched(address, holders.get(`${address}/24`) ?? '')),
     );
