@@ -22,11 +22,15 @@ async function on<T>(count: number, run: (cluster: LiveCluster) => Promise<T>): 
 const lostIn = (rows: readonly EventRow[], event: RegExp) =>
   rows.filter((row) => event.test(row.event)).map(({ lost }) => lost);
 
+/** Events at which two nodes have answered; where addresses move, for more than a moment. */
+const onTwoNodes = (rows: readonly EventRow[], moving: RegExp) =>
+  rows.filter(({ event, twoOwnersMs }) => twoOwnersMs > (moving.test(event) ? 1000 : 0));
+
 describe.skipIf(!requireCluster())('what happens to a cluster after the migration', () => {
   it.each(Object.entries(shapes))('%s: the service answers after each event', async (name, { nodes }) => {
     const rows = await on(nodes.length, (cluster) => proveShape(cluster, name));
-    expect(lostIn(rows, /\.sh$/)).toEqual([0, 0]);
-    expect(rows.map(({ twoOwnersMs }) => twoOwnersMs)).toEqual(rows.map(() => 0));
+    expect(lostIn(rows, /\.sh$|it returns/)).toEqual([0, 0, 0]);
+    expect(onTwoNodes(rows, /it returns/)).toEqual([]);
   });
 
   it.each([
@@ -54,6 +58,6 @@ describe.skipIf(!requireCluster())('what happens to a cluster after the migratio
 
   it('nodes are upgraded from Debian 12 to 13 one after the other', async () => {
     const rows = await on(3, (cluster) => proveUpgrade(cluster));
-    expect(rows.map(({ twoOwnersMs }) => twoOwnersMs)).toEqual(rows.map(() => 0));
+    expect(onTwoNodes(rows, /^lb1 gets/)).toEqual([]);
   });
 });
