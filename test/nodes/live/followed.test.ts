@@ -28,8 +28,11 @@ describe.skipIf(!requireCluster())('an address that follows Redis', () => {
     const { stdout } = await cluster.attempt('lb1', 'crm_resource --locate --resource redis-clone');
     return new RegExp(` on: ${node} (?:Promoted|Master)`).test(stdout);
   };
-  const promote = (node: string) =>
-    cluster.run('lb1', `pcs resource move redis-clone ${node} --promoted; crm_resource --wait`);
+  // Either node may be promoted first, and pcs refuses a move to where it is.
+  const promote = async (node: string) => {
+    if (await promotedOn(node)) return;
+    await cluster.run('lb1', `pcs resource move redis-clone ${node} --promoted; crm_resource --wait`);
+  };
   /** Through the address: a replica refuses it. */
   const write = (from: string) => cluster.run(from, `redis-cli -h ${address} set key "$RANDOM"`);
   const isAt = async (node: string) => {
