@@ -24,7 +24,7 @@ INTERVAL_S = 0.01
 LINGER_S = 0.5
 CLONE_NEWNET = 0x40000000
 SOL_PACKET, PACKET_STATISTICS = 263, 6
-SO_SNDBUFFORCE, SO_TIMESTAMPNS = 32, 35
+SO_TIMESTAMPNS = 35
 
 
 def enter(name):
@@ -94,8 +94,6 @@ senders = {
 }
 for sender in senders.values():
     sender.setblocking(False)
-    # A probe that waits in a busy kernel still counts against its socket, which would refuse the next ones.
-    sender.setsockopt(socket.SOL_SOCKET, SO_SNDBUFFORCE, 8 << 20)
     sender.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)  # answers are read below
 echoes = [listen(0x0800), listen(0x86DD)]
 # Other networks have no monitor.
