@@ -7,7 +7,21 @@ import migrate from '../../templates/migrate.sh.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
 import { type CommandWord, quoteWord } from './command-words.ts';
 
-const templates = {
+/** What the import of a template gives: Handlebars' runtime form, and the partials that it includes. */
+interface CompiledTemplate {
+  readonly main: TemplateSpecification;
+  readonly partials: Readonly<Record<string, CompiledTemplate>>;
+}
+
+export type TemplateName =
+  | 'migrate.sh'
+  | 'backup.sh'
+  | 'rollback.sh'
+  | 'check.sh'
+  | 'configure.sh'
+  | 'MIGRATION.md';
+
+const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'migrate.sh': migrate,
   'backup.sh': backup,
   'rollback.sh': rollback,
@@ -22,7 +36,7 @@ const templates = {
  * @param view plain data; a field without a value is null, false or empty, never missing
  * @throws when the template asks for a field that the view lacks, or a helper refuses a value: a bug, not bad input
  */
-export function renderTemplate(name: keyof typeof templates, view: object): string {
+export function renderTemplate(name: TemplateName, view: object): string {
   const { main, partials } = templates[name];
   registerPartials(partials);
   return handlebars.template(main)(view);
