@@ -30,7 +30,7 @@ export KP2PCM_KERNEL=user-mode MODPROBE_OPTIONS='-d $work'
 mount -t proc proc /proc; mount -t sysfs sys /sys; mount -t cgroup2 cgroup2 /sys/fs/cgroup; mount -t tmpfs tmpfs /run
 mount -t devtmpfs dev /dev; mkdir /dev/{pts,shm}; mount -t devpts devpts /dev/pts; ln -s /proc/self/fd /dev/fd
 echo '$work/modprobe' >/proc/sys/kernel/modprobe
-# Or packets wait, and then are lost, while other programs have the one processor.
+# The kernel handles packets first: behind other programs on the one processor they would wait, and then be lost.
 chrt --fifo --pid 99 "\$(pgrep ksoftirqd)"
 cd ${PWD@Q}
 { $2; } </dev/null 2>&1 | cat >>'$work/said'
