@@ -15,6 +15,8 @@ const common = {
   isolate: false,
   // By default Vitest leaves one core unused.
   maxWorkers: '100%',
+  // Longer than anything takes on a busy machine; by default a poll gives up after a second.
+  expect: { poll: { timeout: 30_000, interval: 20 } },
 } as const;
 
 /** Keepalived's elections first: they wait for a minute and a half, while other tests run. */

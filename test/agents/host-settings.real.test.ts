@@ -173,7 +173,7 @@ describe.skipIf(!isPossible || !requireTool('nft') || !requireTool('ping'))('ocf
       );
       daemon.ip(['address add 2001:db8::11/64 dev eth0 nodad']);
       call(host, 'start', { addresses: '192.0.2.10 2001:db8::10 fe80::10%eth0' });
-      await expect.poll(() => answering(daemon), { timeout: 10_000 }).toEqual(others);
+      await expect.poll(() => answering(daemon)).toEqual(others);
       expect(answering(host)).toEqual(others);
       const shown = (routingHost: RoutingHost) => routingHost.run(['nft', 'list', 'ruleset']).output;
       for (const text of [shown(daemon), shown(host)]) {
@@ -212,7 +212,7 @@ describe.skipIf(!isPossible || !requireTool('nft') || !requireTool('ping'))('ocf
       const clone = translateNodes({ lb1: text }).plan?.resources.find(({ id }) => id === 'no-accept');
       const words = clone?.kind === 'primitive' ? clone.attributes['addresses'] : undefined;
       expect(call(host, 'start', { addresses: words ?? '' })).toBe(0);
-      await expect.poll(() => answers(daemon), { timeout: 20_000 }).toEqual([11, 12, 13]);
+      await expect.poll(() => answers(daemon)).toEqual([11, 12, 13]);
       expect(answers(host)).toEqual([11, 12, 13]);
     },
     60_000,

@@ -50,9 +50,6 @@ function announcerOf(host: RoutingHost) {
   return { process, runs };
 }
 
-// Announcements run in the background, on a machine that may be busy.
-const patience = { timeout: 15_000 };
-
 describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:IPaddr2', () => {
   it.each([
     { ip: '192.0.2.10', cidr_netmask: '32', nic: 'eth0', scope: 'link', arp_count: '2' },
@@ -63,7 +60,7 @@ describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:IPaddr2', () => {
     const host = await openHost();
     const { known } = await neighbourOf(host, parameters.ip.replace(/\/.*/, ''));
     expect(call(host, 'start', parameters).status).toBe(success);
-    await expect.poll(known, patience).toContain(macOf(host));
+    await expect.poll(known).toContain(macOf(host));
   });
 
   it.each([settings, { ip: '2001:db8::10', cidr_netmask: '64', nic: 'eth0', nodad: 'true' }])(
@@ -75,7 +72,7 @@ describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:IPaddr2', () => {
       const first = announcerOf(host);
       expect(first?.runs()).toBe(true);
       call(host, 'stop', parameters);
-      await expect.poll(() => first?.runs(), patience).toBe(false);
+      await expect.poll(() => first?.runs()).toBe(false);
       expect(announcerOf(host)).toBeUndefined();
 
       call(host, 'start', { ...parameters, arp_count: '0' });
@@ -101,7 +98,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     // At once: the next action is the old node's stop.
     expect(known()).toContain(macOf(host));
     expect(addresses(host)).toHaveLength(before.length + 2);
-    await expect.poll(() => announcerOf(host)?.runs(), patience).toBe(false);
+    await expect.poll(() => announcerOf(host)?.runs()).toBe(false);
 
     // The old node has answered until it gave the address up.
     mislead();
@@ -109,7 +106,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     expect(existsSync(mark)).toBe(true);
     const monitor = () => call(host, 'monitor', { ...parameters, CRM_meta_interval: '10000' }).status;
     expect(monitor()).toBe(success);
-    await expect.poll(known, patience).toContain(macOf(host));
+    await expect.poll(known).toContain(macOf(host));
     expect(existsSync(mark)).toBe(false);
 
     const last = announcerOf(host)?.process;
@@ -127,7 +124,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     expect(host.run(['sleep', '0.7']).status).toBe(success);
     expect(known()).toContain(wrongMac);
     host.call('route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
-    await expect.poll(known, patience).toContain(macOf(host));
+    await expect.poll(known).toContain(macOf(host));
   });
 
   it('tries again at each monitor what the kernel has refused', async () => {
@@ -152,7 +149,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     const announcer = announcerOf(host);
     expect(announcer?.runs()).toBe(true);
     expect(call(host, 'migrate_to', parameters)).toMatchObject({ status: success, log: '' });
-    await expect.poll(() => announcer?.runs(), patience).toBe(false);
+    await expect.poll(() => announcer?.runs()).toBe(false);
     expect(announcerOf(host)).toBeUndefined();
     expect(addresses(host)).toEqual(held);
     expect(call(host, 'monitor', parameters).status).toBe(success);

@@ -5,7 +5,7 @@ import { joinArguments } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { statuses } from './agent-stage.ts';
-import { soon, TrackingStage } from './tracking-stage.ts';
+import { TrackingStage } from './tracking-stage.ts';
 
 let stage: TrackingStage;
 beforeEach(() => {
@@ -51,14 +51,14 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
       stage.start(results, { command, interval: '0.05', rise: '2', fall: '3' });
     }
     for (const [results] of played)
-      await expect.poll(() => existsSync(file(`check-${results}.over`)), soon).toBe(true);
+      await expect.poll(() => existsSync(file(`check-${results}.over`))).toBe(true);
     for (const [results, told] of played) await stage.told(results, told);
   });
 
   it('runs at its own interval, and takes that of the monitor where an earlier plan names none', async () => {
     const command = stage.program('check', `#!/bin/sh\necho >>${file('runs')}\n`);
     stage.start('own', { command, interval: '0.1' });
-    await expect.poll(() => contentOf('runs').length, soon).toBeGreaterThan(5);
+    await expect.poll(() => contentOf('runs').length).toBeGreaterThan(5);
     const earlier = { command: '/bin/true' };
     stage.start('earlier', earlier);
     const interval = () => /\0interval\0([^\0]*)\0uid\0/.exec(contentOf('state/kp2pcm/track/earlier'))?.[1];
@@ -107,15 +107,15 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
     expect(Date.now() - begun).toBeGreaterThan(2400);
     const pids = readFileSync(stage.record, 'utf8').trim().split('\n');
     expect(pids).toHaveLength(3);
-    await expect.poll(() => pids.filter(isAlive), soon).toEqual([]);
+    await expect.poll(() => pids.filter(isAlive)).toEqual([]);
   });
 
   it('ends a run in time though its resource has been stopped meanwhile', async () => {
     const check = `#!/bin/bash\necho $$ >>${stage.record}\nwhile :; do sleep 0.1; done\n`;
     stage.start('a', { command: stage.program('check', check), interval: '100', timeout: '0.8' });
-    await expect.poll(() => readFileSync(stage.record, 'utf8'), soon).not.toBe('');
+    await expect.poll(() => readFileSync(stage.record, 'utf8')).not.toBe('');
     expect(stage.of('stop', 'a').status).toBe(0);
-    await expect.poll(() => isAlive(readFileSync(stage.record, 'utf8').trim()), soon).toBe(false);
+    await expect.poll(() => isAlive(readFileSync(stage.record, 'utf8').trim())).toBe(false);
     await stage.told('a', ['gone']);
   });
 

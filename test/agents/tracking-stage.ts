@@ -5,9 +5,6 @@ import { agentText } from '../../templates/agents/index.ts';
 import { AgentStage } from './agent-stage.ts';
 import { watchingProcess } from './watching-process.ts';
 
-/** Longer than anything takes on a busy machine. */
-export const soon = { timeout: 15_000, interval: 20 };
-
 /** How long the agent's process waits, and shorter times for tests. */
 const times: readonly (readonly [string, string])[] = [
   ['KEPT_S = 10', 'KEPT_S = 0.8'],
@@ -43,12 +40,12 @@ export class TrackingStage extends AgentStage {
 
   /** Waits until Pacemaker has been told these values of the resource's attribute, one after the other, and no others. */
   async told(resource: string, values: readonly string[]): Promise<void> {
-    await expect.poll(() => this.attributes(`kp_${resource}`), soon).toEqual(values);
+    await expect.poll(() => this.attributes(`kp_${resource}`)).toEqual(values);
   }
 
   /** Waits until it has been told this value last, whatever came before. */
   async toldLast(resource: string, value: string): Promise<void> {
-    await expect.poll(() => this.attributes(`kp_${resource}`).at(-1), soon).toBe(value);
+    await expect.poll(() => this.attributes(`kp_${resource}`).at(-1)).toBe(value);
   }
 
   get watching(): number | undefined {

@@ -5,7 +5,6 @@ import { requireTool } from '../require-tool.ts';
 import { closeHosts, isPossible, openHost, ownOf } from './address-hosts.ts';
 import { agentFile, statuses } from './agent-stage.ts';
 import type { RoutingHost } from './routing-host.ts';
-import { soon } from './tracking-stage.ts';
 
 afterEach(closeHosts);
 
@@ -83,16 +82,16 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       ];
       host.ip(pair(odd));
       const told = trackLinks(host, ['eth0', 'eth1', odd, 'none']);
-      for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name), soon).toEqual(['0']);
-      await expect.poll(() => told('none'), soon).toEqual(['1']);
+      for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name)).toEqual(['0']);
+      await expect.poll(() => told('none')).toEqual(['1']);
       host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
       for (const name of ['eth0', 'eth1', odd])
         await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
       // What flaps is not back.
       host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
       host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
-      for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name), soon).toEqual(['0', '1', '0']);
-      await expect.poll(() => told('none'), soon).toEqual(['1', '0']);
+      for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name)).toEqual(['0', '1', '0']);
+      await expect.poll(() => told('none')).toEqual(['1', '0']);
     });
 
     it('of addresses that somebody deletes, which are back within a second, with their routes', async () => {
@@ -100,7 +99,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
       startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
       expect(host.call('route', 'start', 'way-out', route).status).toBe(0);
-      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive')), soon).toBe(true);
+      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
       for (const deleted of [
         ['address del 198.51.100.7/24 dev eth0'],
         ['address flush dev eth0 to 198.51.100.0/24'],
@@ -118,12 +117,12 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       async (left) => {
         const host = await openHost();
         const monitor = startAddresses(host, '198.51.100.1/24', left);
-        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive')), soon).toBe(true);
+        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
         const asked = join(host.folder, 'asked');
         const crmMon = readFileSync(join(host.folder, 'crm_mon'), 'utf8');
         writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
         host.ip(['address del 198.51.100.1/24 dev eth0']);
-        await expect.poll(() => existsSync(asked), soon).toBe(true);
+        await expect.poll(() => existsSync(asked)).toBe(true);
         const watcher = readFileSync(join(host.folder, 'state/kp2pcm/alive'), 'utf8').split(' ')[0] ?? '';
         expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
         expect(monitor()).toBe(statuses.notRunning);
@@ -137,7 +136,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/alive)")" ]; do sleep 0.05; done`;
       for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
         startAddresses(host, '198.51.100.1/24');
-        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive')), soon).toBe(true);
+        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
         // As its agent does: with the lock, for which the call of the monitor then waits.
         const stopped = host.run([
           'sh',

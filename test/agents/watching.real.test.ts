@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
 import { statuses } from './agent-stage.ts';
-import { soon, TrackingStage } from './tracking-stage.ts';
+import { TrackingStage } from './tracking-stage.ts';
 
 let stage: TrackingStage;
 beforeEach(() => {
@@ -75,11 +75,11 @@ describe.skipIf(!requireTool('python3'))('the process that looks after all that 
     await stage.told('a', ['0']);
     stage.of('stop', 'a');
     await stage.told('a', ['0', 'gone']);
-    await expect.poll(running, soon).toEqual([]);
+    await expect.poll(running).toEqual([]);
     stage.start('a', check);
     expect(running()).toHaveLength(1);
     rmSync(stage.stateFolder, { recursive: true });
-    await expect.poll(running, soon).toEqual([]);
+    await expect.poll(running).toEqual([]);
   });
 
   it('tells what it could not tell, without asking all the time', async () => {
@@ -87,7 +87,7 @@ describe.skipIf(!requireTool('python3'))('the process that looks after all that 
     const updater = readFileSync(join(stage.folder, 'bin/attrd_updater'), 'utf8');
     stage.program('bin/attrd_updater', `#!/bin/sh\necho >>${tries}\nexit 1\n`);
     for (const name of ['a', 'b', 'c']) stage.start(name, check);
-    await expect.poll(() => existsSync(tries) && readFileSync(tries, 'utf8').length, soon).toBeGreaterThan(1);
+    await expect.poll(() => existsSync(tries) && readFileSync(tries, 'utf8').length).toBeGreaterThan(1);
     const begun = Date.now();
     const { length } = readFileSync(tries, 'utf8');
     await new Promise((resolve) => setTimeout(resolve, 500));
@@ -124,7 +124,7 @@ ${isOn && `<node name="${isOn}" id="1"/>`}</resource></group></resources>
   // A look may have begun with what was there before.
   for (const looks of [2, 4]) {
     for (const name of ['asked', 'looks']) writeFileSync(file(name), '');
-    await expect.poll(() => readFileSync(file('looks'), 'utf8').length, soon).toBeGreaterThanOrEqual(looks);
+    await expect.poll(() => readFileSync(file('looks'), 'utf8').length).toBeGreaterThanOrEqual(looks);
   }
   return [...new Set(readFileSync(file('asked'), 'utf8').split('\n').slice(0, -1))].sort();
 }
@@ -160,7 +160,7 @@ describe.skipIf(!requireTool('python3'))('what Pacemaker believes of a node', ()
     await new Promise((resolve) => setTimeout(resolve, 2000));
     expect(asked()).toBe('');
     stage.program('bin/crmadmin', '#!/bin/sh\necho S_IDLE\n');
-    await expect.poll(asked, soon).toContain('attrd_updater -n kp_a -D');
+    await expect.poll(asked).toContain('attrd_updater -n kp_a -D');
   });
 
   it('is left alone in maintenance, while a transition runs, and where the address is not managed', async () => {

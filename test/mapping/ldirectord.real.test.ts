@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -41,23 +41,6 @@ describe.skipIf(!ready)('the real ldirectord', () => {
     expect(status).toBe(3);
   });
 
-  const upMessage = /Activated service 198\.51\.100\.2:80/;
-  const downMessage = /Deactivated service 198\.51\.100\.3:80/;
-
-  /** Until it has said all that is waited for, on a busy machine too. */
-  const outputOf = (path: string, awaited: readonly RegExp[]) =>
-    new Promise<string>((resolve) => {
-      let text = '';
-      const child = spawn('timeout', ['90', 'ldirectord', '-d', path, 'start'], { cwd: folder });
-      const collect = (chunk: Buffer) => {
-        text += chunk.toString();
-        if (awaited.every((message) => message.test(text))) child.kill();
-      };
-      child.stdout.on('data', collect);
-      child.stderr.on('data', collect);
-      child.on('close', () => resolve(text));
-    });
-
   it('asks the kernel for the services, and takes up the servers that pass their checks', async () => {
     const check = join(folder, 'check');
     writeFileSync(check, `#!/bin/bash\n[[ $1 == yes ]]\n`);
@@ -72,13 +55,20 @@ describe.skipIf(!ready)('the real ldirectord', () => {
     chmodSync(script, 0o755);
     const path = join(folder, 'served.cf');
     writeFileSync(path, files.text.replace('/usr/local/lib/kp2pcm/ldirectord-check', script));
-    const output = await outputOf(path, [upMessage, downMessage]);
-    const calls = readFileSync(join(folder, 'calls'), 'utf8').split('\n');
-    expect(calls).toContain('-A -t 198.51.100.1:80 -s wrr -p 50');
-    expect(calls).toContain('-A -t [fd00::1]:81 -s rr');
-    expect(calls.filter((call) => / -r 198\.51\.100\.2:80 /.test(call)).join()).toMatch(/^-[ae] .* -m -w 4/);
-    expect(calls.some((call) => /^-a .* -r \[fd00::2\]:81 -m -w 1/.test(call))).toBe(true);
-    expect(output).toMatch(upMessage);
-    expect(output).toMatch(downMessage);
+    const child = spawn('ldirectord', ['-d', path, 'start'], { cwd: folder, detached: true });
+    onTestFinished(() => void process.kill(-Number(child.pid), 'SIGKILL'));
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk) => {
+        output += chunk;
+      });
+    // Each service has a process of its own, so these come in any order.
+    const calls = () => readFileSync(join(folder, 'calls'), 'utf8');
+    await expect.poll(calls).toContain('-A -t 198.51.100.1:80 -s wrr -p 50\n');
+    await expect.poll(calls).toContain('-A -t [fd00::1]:81 -s rr\n');
+    await expect.poll(calls).toMatch(/^-[ae] .* -r 198\.51\.100\.2:80 -m -w 4/m);
+    await expect.poll(calls).toMatch(/^-a .* -r \[fd00::2\]:81 -m -w 1/m);
+    await expect.poll(() => output).toMatch(/Activated service 198\.51\.100\.2:80/);
+    await expect.poll(() => output).toMatch(/Deactivated service 198\.51\.100\.3:80/);
   });
 });
