@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -72,6 +73,16 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a file', () => {
       for (const [place, { weight, reverse }] of kinds.entries())
         await stage.toldLast(`${place}`, shown(value, weight, reverse));
     }
+  });
+
+  it('keeps the number while `check >file` has emptied the file and says nothing yet, as Keepalived does', async () => {
+    write('5');
+    stage.start('a', { file });
+    await stage.told('a', ['5']);
+    execFileSync('sh', ['-c', '{ sleep 0.7; echo 7; } >"$0"', file]);
+    await stage.told('a', ['5', '7']);
+    write('');
+    await stage.told('a', ['5', '7', '0']);
   });
 
   it('takes a file that is not there, or not plain, as 0, and one that comes at its value', async () => {

@@ -132,7 +132,7 @@ class File(Tracked):
     not used, and the one before stays."""
 
     every_s = 0.2
-    content = seen = None
+    content = None
     number_in_file = 0
 
     def look(self, now):
@@ -144,9 +144,7 @@ class File(Tracked):
         content = read(path, 127) if os.path.isfile(path) else b""
         if content == self.content:
             return
-        if self.content is not None and content != self.seen:
-            # Somebody may just be writing it.
-            self.seen, self.due = content, now + 0.05
+        if not content and self.content is not None and os.path.isfile(path) and not stays_empty(path):
             return
         self.content = content
         number = whole_number(content.split(b"\0")[0].decode("latin-1"))
@@ -163,6 +161,17 @@ class File(Tracked):
             return "-INFINITY" if (self.number_in_file == 0) == is_reversed else "0"
         score = self.number_in_file * weight * (-1 if is_reversed else 1)
         return "-INFINITY" if score <= -254 else str(min(score, 253))
+
+
+def stays_empty(path):
+    """Keepalived reads a file when it is closed, and "check >file" has emptied it long before. The kernel gives no lease on
+    a file that is open for writing."""
+    try:
+        with open(path, "rb") as file:
+            fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_RDLCK)
+            return not file.read(1)
+    except OSError as error:
+        return not isinstance(error, BlockingIOError)
 
 
 def whole_number(text):
@@ -580,12 +589,12 @@ def is_own(file):
 
 syslog.openlog("kp2pcm")
 os.chdir("/")
-# The end of a script, and another resource.
+# The end of a script, another resource, and somebody who opens a file during a lease.
 WOKEN, waker = os.pipe()
 for end in WOKEN, waker:
     os.set_blocking(end, False)
 signal.set_wakeup_fd(waker)
-for number in signal.SIGCHLD, signal.SIGHUP:
+for number in signal.SIGCHLD, signal.SIGHUP, signal.SIGIO:
     signal.signal(number, lambda *_: None)
 # One that has just been killed, or is about to end, still has the lock for a moment. Never two at once.
 only_one = open(OWN + "/process", "w")
