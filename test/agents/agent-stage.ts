@@ -1,5 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
@@ -30,10 +39,10 @@ export class AgentStage {
 
   program(name: string, text: string): string {
     const path = join(this.folder, name);
-    // The one before may still run.
-    rmSync(path, { force: true });
-    writeFileSync(path, text);
-    chmodSync(path, 0o755);
+    // The one before may still run, and be called at any time.
+    writeFileSync(`${path}.new`, text);
+    chmodSync(`${path}.new`, 0o755);
+    renameSync(`${path}.new`, path);
     return path;
   }
 
@@ -88,7 +97,9 @@ export class AgentStage {
 
   close(): void {
     endWatching(join(this.folder, 'state'));
-    rmSync(this.folder, { recursive: true, force: true });
+    // Scripts in the background may still write to the old name.
+    renameSync(this.folder, `${this.folder}.over`);
+    rmSync(`${this.folder}.over`, { recursive: true });
   }
 }
 

@@ -103,8 +103,8 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () =
     const child = await run(own);
     await stage.told('a', ['1', '0']);
     await run(own);
-    await end(child);
     const ended = Date.now();
+    await end(child);
     await end(started[1]);
     await stage.told('a', ['1', '0', '1']);
     expect(Date.now() - ended).toBeGreaterThan(500);

@@ -116,7 +116,7 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
     await expect.poll(() => readFileSync(stage.record, 'utf8')).not.toBe('');
     expect(stage.of('stop', 'a').status).toBe(0);
     await expect.poll(() => isAlive(readFileSync(stage.record, 'utf8').trim())).toBe(false);
-    await stage.told('a', ['gone']);
+    await stage.toldLast('a', 'gone');
   });
 
   it('tracks nothing while the command is not there, as Keepalived does, and begins when it comes', async () => {
@@ -176,7 +176,7 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
   it('leaves the attribute of a node that can no longer run the check', async () => {
     const parameters = { command: '/bin/false', interval: '100' };
     for (const name of ['a', 'b']) stage.start(name, parameters);
-    await stage.told('a', ['1']);
+    for (const name of ['a', 'b']) await stage.told(name, ['1']);
     const impossible = { ...parameters, user: 'no-such-user', CRM_meta_interval: '30000' };
     expect(stage.of('monitor', 'a', impossible).status).toBe(statuses.notInstalled);
     for (const name of ['a', 'b']) stage.of('stop', name, impossible);

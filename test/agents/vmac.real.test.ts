@@ -224,13 +224,15 @@ function ping(client: ChildProcess) {
       const before = answered();
       await expect.poll(answered).toBeGreaterThan(before + 20);
     },
-    /** How many were sent and did not come back. */
+    /** How many did not come back before the last that did: one may be under way. */
     async end() {
       const ended = new Promise((resolve) => pinger.once('close', resolve));
       pinger.kill('SIGINT');
       await ended;
-      const [, sent, received] = /(\d+) packets transmitted, (\d+) received/.exec(output) ?? [];
-      return { lost: Number(sent) - Number(received) };
+      const numbers = new Set(
+        [...output.matchAll(/ bytes from .*icmp_seq=(\d+)/g)].map(([, seq]) => Number(seq)),
+      );
+      return { lost: Math.max(...numbers) - numbers.size };
     },
   };
 }

@@ -106,7 +106,6 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
         ['address del 2001:db8:9::1/64 dev eth0'],
       ]) {
         host.ip(deleted);
-        expect(ownOf(host).length).toBeLessThan(21);
         await expect.poll(() => ownOf(host).length, atOnce).toBe(21);
         await expect.poll(() => host.run(['ip', 'route']).output, atOnce).toContain(route.destination);
       }

@@ -30,6 +30,7 @@ function running(): number[] {
 describe.skipIf(!requireTool('python3'))('the process that looks after all that is tracked', () => {
   it('is replaced at the next monitor when it has been killed or hangs, and never runs twice', async () => {
     stage.start('a', check);
+    await stage.told('a', ['0']);
     const first = stage.watching ?? 0;
     expect(monitor()).toEqual({ status: statuses.running, log: '' });
     expect(stage.watching).toBe(first);
@@ -37,6 +38,7 @@ describe.skipIf(!requireTool('python3'))('the process that looks after all that 
     expect(monitor()).toEqual({ status: statuses.running, log: '' });
     const second = stage.watching ?? 0;
     expect(second).not.toBe(first);
+    await stage.told('a', ['0', '0']);
     process.kill(second, 'SIGSTOP');
     // As if it had said nothing for long.
     writeFileSync(join(stage.stateFolder, 'kp2pcm/alive'), `${second} 0\n`);

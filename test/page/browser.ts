@@ -24,7 +24,7 @@ export class OpenPage {
   /** By its role and its name, as a screen reader says it; in a section, if another one has the same. */
   async find(role: string, name: string, section?: string): Promise<ElementHandle> {
     const place = section === undefined ? this.page : await this.find('region', section);
-    const found = await place.waitForSelector(`aria/${name}[role="${role}"]`, { timeout: 5000 });
+    const found = await place.waitForSelector(`aria/${name}[role="${role}"]`);
     if (!found) throw new Error(`no ${role} ${name}`);
     return found;
   }
@@ -35,11 +35,7 @@ export class OpenPage {
 
   /** Waits until the page says it. */
   async says(text: string): Promise<void> {
-    await this.page.waitForFunction(
-      (wanted) => (document.body.textContent ?? '').includes(wanted),
-      { timeout: 5000 },
-      text,
-    );
+    await this.page.waitForFunction((wanted) => (document.body.textContent ?? '').includes(wanted), {}, text);
   }
 
   /** Replaces the text of a field. */

@@ -11,7 +11,7 @@ if ! hash linux.uml modprobe cc; then
 fi
 
 work=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$work"' EXIT
+trap 'kill $(jobs -p) 2>/dev/null || :; rm -rf "$work"' EXIT
 mkdir "$work/lib"
 ln -s /usr/lib/uml/modules "$work/lib/modules"
 cc -shared -fPIC -O2 -o "$work/slow-clock.so" "$here/slow-clock.c"
@@ -60,8 +60,12 @@ if [[ -z $slower ]]; then
 fi
 echo "In a user-mode kernel. While it works, its clock is $slower times slower."
 : >"$work/said"
-tail -f -s 0.1 "$work/said" &
+# When this process has ended, tail shows the rest and ends too.
+sleep infinity &
+shown_while=$!
+tail -n +1 -f -s 0.1 --pid="$shown_while" "$work/said" &
 status=0
 run_in_kernel "$slower" "modprobe ipv6 && ip link set lo up && $(printf '%q ' "$@")" || status=$?
-sleep 0.3
+kill "$shown_while"
+wait
 exit "$status"
