@@ -89,7 +89,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   // The catalogue holds the findings of every stage.
   diagnostics: ['shell', 'verify', 'mapping', 'cluster', 'companion', 'keepalived', 'grammar'],
   // The election against a plan; who runs Pacemaker's scheduler is a matter of the command line.
-  verify: ['shell', 'plan', 'keepalived', 'grammar'],
+  verify: ['shell', 'plan', 'keepalived', 'grammar', 'src/quote-xml.ts'],
   // The report asks the model of Pacemaker's scores where a group runs.
   emit: [
     'verify',
@@ -101,10 +101,12 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
     'shell',
     'grammar',
     'templates',
+    'src/quote-xml.ts',
     'src/version.ts',
   ],
   // What fails over where is a matter of the model of Pacemaker's scores.
   diff: ['emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
+  'src/quote-xml.ts': [],
   'src/shown-source.ts': ['keepalived', 'grammar'],
   'src/translation.ts': ['plan', 'companion', 'keepalived', 'grammar'],
   'src/read-nodes.ts': ['keepalived', 'grammar', 'src/shown-source.ts'],

@@ -1,6 +1,7 @@
 import { type Diagnostic, type Note, placeKey, report, type Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election.ts';
+import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import {
   argumentOf,
@@ -453,7 +454,7 @@ function equalPriorities({ name, members }: FailoverInstance, release: Release):
 
 /** What happens to the addresses when one of the nodes starts. */
 function displacing(equal: readonly Member[], release: Release): string {
-  const isOwner = equal.some(({ configured }) => configured.priority.value === 255);
+  const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
     const from = ownersGiveWay(release) ? 'the other' : 'one with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER a node that starts takes the addresses from ${from}; Pacemaker leaves them where they are`;

@@ -1,6 +1,7 @@
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
@@ -157,7 +158,7 @@ export function wrongSources(
       const [claim] = claims;
       const needing = claims.filter(({ configured }) => release && needsSource(configured, release));
       // With priority 255 a node has the address permanently.
-      if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== 255))
+      if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== ownerPriority))
         return { claims, isVirtual: true };
       if (claims.length > 1) return { claims, isVirtual: false };
       const owner = owners.get(key);

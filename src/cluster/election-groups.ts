@@ -10,7 +10,6 @@ import {
   type ElectionGroup,
   type ElectionMember,
   masterDownMs,
-  ownerPriority,
   ownersGiveWay,
   settle,
   startsAsMaster,
@@ -21,6 +20,7 @@ import {
   withTracked,
 } from '../keepalived/election.ts';
 import { dependedLinks } from '../keepalived/instances/interfaces.ts';
+import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type {
   StoppedCheck,
   SyncGroup,

@@ -9,9 +9,9 @@ import type {
   Primitive,
   Resource,
 } from '../plan/plan.ts';
+import { commentXml, quoteXml } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { whyLine } from './command-words.ts';
-import { commentXml, quoteXml } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
 
 /** The score of a location constraint, as every form of the configuration calls it: its own, or the value of an attribute. */

@@ -13,10 +13,10 @@ import {
   planFormat,
   type Resource,
 } from '../plan/plan.ts';
+import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
 import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
 import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
-import { quoteXml } from './escaped-text.ts';
 import { followingWords } from './target-head.ts';
 
 /** What a rollback goes by: a priority, a comment or a timing more does not make the scripts strangers. */

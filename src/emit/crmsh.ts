@@ -1,5 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../plan/plan.ts';
+import { valuesAsWords, withoutHyphenPairs } from '../quote-xml.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import {
   alertXml,
@@ -11,7 +12,6 @@ import {
   scoreOption,
 } from './cib.ts';
 import { whyLine } from './command-words.ts';
-import { valuesAsWords, withoutHyphenPairs } from './escaped-text.ts';
 import { targetHead } from './target-head.ts';
 
 // Without two hyphens in a row: crmsh makes comments of XML of them.

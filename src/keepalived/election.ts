@@ -1,5 +1,6 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { ownerPriority } from './instances/vrrp-instance.ts';
 import type { VrrpInstance } from './node-configuration.ts';
 
 /** What names a tracked object on its node. */
@@ -158,9 +159,6 @@ export function withTracked(
   }));
   return { ...group, contenders };
 }
-
-/** Weights change no priority of 255. */
-export const ownerPriority = 255;
 
 const isOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 

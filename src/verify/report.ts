@@ -1,6 +1,7 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import type { ClusterEvent } from '../keepalived/election.ts';
 import { type Fate, lineOf, type Place } from '../plan/plan.ts';
+import { isXmlText, quoteXml } from '../quote-xml.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
 import { linesOf, placesOf } from './deviations.ts';
@@ -225,8 +226,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
   ].join('\n');
 }
 
+/** Between quotes or tags. XML allows no control characters, not even as references. */
 function escaped(text: string): string {
-  // XML allows no control characters, not even escaped.
-  const allowed = text.replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
-  return allowed.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  return quoteXml([...text].map((sign) => (isXmlText(sign) ? sign : '\ufffd')).join('')).slice(1, -1);
 }

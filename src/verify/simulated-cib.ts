@@ -1,15 +1,12 @@
 import type { Plan } from '../plan/plan.ts';
+import { quoteXml } from '../quote-xml.ts';
 
 export type Attributes = Readonly<Record<string, string>>;
-
-const escaped = (text: string) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 /** A CIB with all nodes up, nothing running yet, and these attributes. */
 export function withNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
   const nodes = [...attributes].map(([node, own]) => nodeState(node, own)).join('');
-  const names = [...attributes.keys()].map(
-    (node) => `<node id="${escaped(node)}" uname="${escaped(node)}"/>`,
-  );
+  const names = [...attributes.keys()].map((node) => `<node id=${quoteXml(node)} uname=${quoteXml(node)}/>`);
   return cib
     .replace(/ have-quorum="[^"]*"/, '')
     .replace(/<cib /, '<cib have-quorum="1" ')
@@ -37,26 +34,26 @@ export function withAttributes(cib: string, node: string, attributes: Attributes
 }
 
 function nodeStatePattern(node: string): RegExp {
-  const name = escaped(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   // Lazy, or the slash of an element without content goes to the wrong side, and the next node with it.
-  return new RegExp(`<node_state [^>]*uname="${name}"[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
+  return new RegExp(`<node_state [^>]*uname=${name}[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
 }
 
 function nodeState(node: string, attributes: Attributes): string {
-  const id = escaped(node);
+  const id = quoteXml(node);
   const state = 'in_ccm="true" crmd="online" join="member" expected="member"';
-  const lrm = `<lrm id="${id}"><lrm_resources/></lrm>`;
-  return `<node_state id="${id}" uname="${id}" ${state}>${lrm}${transient(node, attributes)}</node_state>`;
+  const lrm = `<lrm id=${id}><lrm_resources/></lrm>`;
+  return `<node_state id=${id} uname=${id} ${state}>${lrm}${transient(node, attributes)}</node_state>`;
 }
 
 function transient(node: string, attributes: Attributes): string {
-  const id = escaped(node);
+  const id = `status-${node}`;
   const pairs = Object.entries(attributes).map(
     ([name, value]) =>
-      `<nvpair id="status-${id}-${name.replace(/[^\w.-]/g, '.')}" name="${name}" value="${escaped(value)}"/>`,
+      `<nvpair id=${quoteXml(`${id}-${name.replace(/[^\w.-]/g, '.')}`)} name=${quoteXml(name)} value=${quoteXml(value)}/>`,
   );
-  const list = `<instance_attributes id="status-${id}">${pairs.join('')}</instance_attributes>`;
-  return `<transient_attributes id="${id}">${list}</transient_attributes>`;
+  const list = `<instance_attributes id=${quoteXml(id)}>${pairs.join('')}</instance_attributes>`;
+  return `<transient_attributes id=${quoteXml(node)}>${list}</transient_attributes>`;
 }
 
 /** This number of addresses is enough to show that a group moves as a whole. */

@@ -7,7 +7,7 @@ import type { Definitions } from '../tracking/tracked-objects.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { readPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
+import { ownerPriority, readPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
  * Whether a release empties a whole list of an instance without weights, where it means to drop the weighted entries (source:
@@ -76,7 +76,9 @@ export function settleSyncGroups(
   for (const group of groups) reportUnknownMembers(group, names, log);
   const kept = groups.filter((group) => staysWith(group, names, log));
   const groupOf = groupsByMember(kept);
-  const owners = new Set(instances.filter(({ priority }) => priority.value === 255).map(({ name }) => name));
+  const owners = new Set(
+    instances.filter(({ priority }) => priority.value === ownerPriority).map(({ name }) => name),
+  );
   return kept.map((group) => {
     const owner = group.members.find((name) => owners.has(name) && groupOf.get(name) === group);
     if (owner === undefined) return group;
@@ -150,7 +152,7 @@ export function settleMembers(
       (setting) => setting?.value !== undefined,
     );
     const settled = { ...instance, notifiesPriorityChanges: told ?? globals.notifiesPriorityChanges };
-    const isOwner = priority.value === 255;
+    const isOwner = priority.value === ownerPriority;
     let reason: string | undefined;
     if (group && !group.countsMemberWeights.value)
       reason = `sync group ${group.name} ignores the weights of its members`;

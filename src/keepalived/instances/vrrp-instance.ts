@@ -32,6 +32,9 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { strictly } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
+/** That of the address owner, which no weight changes. */
+export const ownerPriority = 255;
+
 /** What an instance does with packets, adverts and messages, apart from the election. */
 function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
@@ -100,7 +103,7 @@ function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolea
   const written = readState(block, log);
   const priority = readPriority(block, written?.value, log);
   // Without a state the owner of the addresses starts as MASTER. Strict mode ties the state to owning them, and so does AH.
-  const derived: State = priority.value === 255 ? 'MASTER' : 'BACKUP';
+  const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
   if (written?.from && !isKept) {
@@ -154,8 +157,8 @@ function meantState(word: string, at: Span): { at: Span; text: State } | undefin
 /** Default 100; 255 with state MASTER and no priority (since 1.2.20); an invalid one gives 100. */
 function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
   const given = childrenNamed(block, 'priority').length > 0;
-  const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? 255 : 100;
-  if (fallback === 255) {
+  const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
+  if (fallback === ownerPriority) {
     log.warn(keepalivedFindings.masterWithoutPriority, {
       summary: `vrrp_instance ${argumentOf(block)} has state MASTER and no priority: Keepalived uses 255`,
       detail: 'It is then the address owner: weights have no effect, and it always takes the addresses back.',
@@ -185,18 +188,18 @@ function readPreemption(
   }
   const says = last?.directive.words[0].value;
   const master = state === 'MASTER' && isAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
-  const cleared = master ?? (priority === 255 ? 'priority 255' : undefined);
+  const cleared = master ?? (priority === ownerPriority ? 'priority 255' : undefined);
   if (last && says === 'nopreempt' && cleared !== undefined) {
     const stateLine = childrenNamed(block, 'state').find((line) => argumentOf(line) === 'MASTER');
     const suggestion =
-      stateLine && priority !== 255 ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
+      stateLine && priority !== ownerPriority ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
     log.say(last, keepalivedFindings.nopreemptCleared, {
       fate: `Keepalived clears nopreempt because of ${cleared}.`,
       summary: `nopreempt has no effect with ${cleared}`,
       detail:
         'Keepalived clears it and logs that: when this node returns, it takes the addresses back from one with a lower priority.',
       help:
-        priority === 255
+        priority === ownerPriority
           ? 'an address owner always preempts'
           : 'if the node must not preempt, give it state BACKUP',
       notes: stateLine ? [{ text: 'the state is here', at: stateLine.directive.span }] : undefined,
@@ -303,7 +306,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     strict,
     family,
     version: version.value,
-    isOwner: role.priority.value === 255,
+    isOwner: role.priority.value === ownerPriority,
     isUnicast: unicastPeers.length > 0,
     saysUnicast: childrenNamed(block, ...unicastKeywords, 'unicast_fault_no_peer').length > 0,
     hasSource: sourceAddress.value !== undefined,

@@ -1,5 +1,6 @@
 import { entryIn } from '../../../grammar/source/grouped.ts';
 import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
+import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
@@ -54,7 +55,7 @@ function hostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext
 }
 
 /** With it Keepalived adds no rules (seen with 2.2.7). */
-const isOwner = ({ priority }: VrrpInstance) => priority.value === 255;
+const isOwner = ({ priority }: VrrpInstance) => priority.value === ownerPriority;
 
 const acceptance: HostSetting = {
   name: 'no-accept',

@@ -7,6 +7,7 @@ import {
   type MemberOf,
   membersOf,
 } from '../../cluster/failover-cluster.ts';
+import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { locationId } from '../../plan/element-ids.ts';
@@ -122,7 +123,7 @@ export function basesOf(group: MovingGroup) {
     const given = instance ? instance.priority.value : described ? assumedPriority(described) : 100;
     // A peer without a file is assumed to track what the known node tracks.
     const { constant, lowest } = adjustmentOn(effects, instance ? node : (effects[0]?.node ?? node));
-    const most = given === 255 ? 0 : given + adjustmentOn(effects, node).highest;
+    const most = given === ownerPriority ? 0 : given + adjustmentOn(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
   });
   const most = Math.max(...read.map((range) => range.most));
@@ -130,7 +131,7 @@ export function basesOf(group: MovingGroup) {
   const bases = read.map(({ node, instance, given, base }) => ({
     node,
     instance,
-    base: given === 255 ? Math.max(base, most + 1) : base,
+    base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
   const lowest = Math.min(...read.map((range) => range.lowest));
   // More than any difference between nodes, so that it takes the group from none.
@@ -198,7 +199,8 @@ function whyOf({ id, following }: MovingGroup, { priority: given, score, instanc
   if (following) return `the same on all nodes, since ${id} follows a resource`;
   if (!instance) return 'a peer without a file: the score follows from the state of the known node';
   if (given === score) return instance.priority.from ? `priority ${given}` : `priority ${given}, the default`;
-  if (given === 255) return 'priority 255 owns the address: above all other scores, weights included';
+  if (given === ownerPriority)
+    return 'priority 255 owns the address: above all other scores, weights included';
   return score < Number(given)
     ? `priority ${given}, minus the weights of BFD sessions that are never up`
     : `priority ${given}, raised so that no score can fall below zero`;
@@ -222,7 +224,7 @@ function priorityFates(
       return fatesOf([from], 'approximate', reason, samePriority);
     }
     const owner =
-      value === 255
+      value === ownerPriority
         ? ' Priority 255 means that the node owns the address; in Pacemaker it only has the highest score.'
         : '';
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
@@ -266,7 +268,7 @@ function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
   const ranges = membersOf(source).flatMap(({ node, configured: { priority: base, directive } }) => {
     const { lowest = 0, highest = 0 } = adjustments.get(node) ?? {};
     const at = (base.from ?? directive).directive.span;
-    return base.value < 255
+    return base.value < ownerPriority
       ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
       : [];
   });

@@ -2,6 +2,7 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { type FailoverGroup, membersOf } from '../../cluster/failover-cluster.ts';
 import type { TrackedKind } from '../../keepalived/election.ts';
 import { dependedLinks } from '../../keepalived/instances/interfaces.ts';
+import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type {
   SyncGroup,
   TrackEntry,
@@ -83,7 +84,7 @@ function readTracking(group: FailoverGroup) {
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
   // Entries of the sync group itself apply to every member, as hard conditions if one of them has priority 255.
   const owners = new Set(
-    members.flatMap((member) => (member.configured.priority.value === 255 ? [member.node] : [])),
+    members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
   const shared = group.syncGroups.flatMap(({ node, configured }) =>
     entriesOf(configured).map((entry) => ({ ...entry, node, ...(owners.has(node) && { weight: 0 }) })),
@@ -115,7 +116,7 @@ function readTracking(group: FailoverGroup) {
  */
 function whyDropped({ kind, weight }: ObjectEntry, { priority }: VrrpInstance, sync: SyncGroup | undefined) {
   if (weight === 0) return undefined;
-  if (priority.value === 255)
+  if (priority.value === ownerPriority)
     return { reason: 'With priority 255 (address owner), weights have no effect.', isSyncWeight: false };
   if (kind !== 'script' || !sync || sync.countsMemberWeights.value) return undefined;
   const reason = `In sync group ${sync.name} the weights of members have no effect: Keepalived drops the entry.`;

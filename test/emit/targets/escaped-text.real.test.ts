@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commentXml, isXmlText, quoteXml, valuesAsWords } from '../../../src/emit/escaped-text.ts';
+import { commentXml, isXmlText, quoteXml, valuesAsWords } from '../../../src/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
