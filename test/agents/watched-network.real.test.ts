@@ -8,7 +8,7 @@ import type { RoutingHost } from './routing-host.ts';
 
 afterEach(closeHosts);
 
-/** What the process does within this time the kernel has told it; it looks by itself every five seconds or more rarely. */
+/** What the process says of a link within this time the kernel has told it; it looks by itself every five seconds. */
 const atOnce = { timeout: 2_500, interval: 20 };
 
 /** Runs a resource of ocf:kp2pcm:track for each interface, and returns what Pacemaker is told of it. */
@@ -94,7 +94,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       await expect.poll(() => told('none')).toEqual(['1', '0']);
     });
 
-    it('of addresses that somebody deletes, which are back within a second, with their routes', async () => {
+    it('of addresses that somebody deletes, which are back with their routes, long before its next look', async () => {
       const host = await openHost();
       const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
       startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
@@ -106,8 +106,8 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
         ['address del 2001:db8:9::1/64 dev eth0'],
       ]) {
         host.ip(deleted);
-        await expect.poll(() => ownOf(host).length, atOnce).toBe(21);
-        await expect.poll(() => host.run(['ip', 'route']).output, atOnce).toContain(route.destination);
+        await expect.poll(() => ownOf(host).length).toBe(21);
+        await expect.poll(() => host.run(['ip', 'route']).output).toContain(route.destination);
       }
     });
 
