@@ -42,8 +42,9 @@ echo "address after: $(holds)"
 part stop
 
 LD_PRELOAD=$folder/recorder.so keepalived --dont-fork --check --log-console --no-syslog -f "$folder/checker.conf" >>"$folder/log" 2>&1 &
+# Until it has added the real server and both sync daemons, whatever else it says.
 for _ in {1..300}; do
-  if [[ $(wc -l <"$IPVS_COMMANDS") -ge 5 ]]; then break; fi
+  if (($(grep -cx '[59]' "$IPVS_COMMANDS") >= 3)); then break; fi
   sleep 0.1
 done
 part checker
