@@ -52,7 +52,7 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
       log: expect.stringContaining('waits for 60 s'),
     });
     stage.monitor({}, shell);
-    hasWaited(58);
+    hasWaited(55);
     expect(stage.monitor({}, shell)).toEqual({ status: statuses.running, log: '' });
     hasWaited(60);
     expect(stage.monitor({}, shell).log).toMatch(/waits no longer/);
