@@ -55,6 +55,8 @@ export default defineConfig({
           name: 'real',
           include: [real],
           exclude: everythingElse,
+          // A program that one thread starts would hold open the script that another one has written and runs (ETXTBSY).
+          pool: 'forks',
           // They mostly wait for the programs.
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
