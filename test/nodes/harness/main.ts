@@ -5,7 +5,7 @@ import { imageFolder } from './keeper-process.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { whyNoCluster } from './requirements.ts';
 
-const name = 'hand';
+const name = process.env['KP2PCM_CLUSTER'] ?? 'hand';
 
 async function up(count = '3'): Promise<number> {
   if (!/^[1-9]$/.test(count)) return usage();
