@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { templateModule, textModule } from './precompile.mjs';
+import { checksumModule, templateModule, textModule } from './precompile.mjs';
 
 /** Lets the bundle import templates, and any file's text as `FILE?raw`, as Vite spells it. */
 export function templatesForEsbuild() {
@@ -10,6 +10,10 @@ export function templatesForEsbuild() {
         contents: templateModule(path),
         loader: 'js',
         resolveDir: dirname(path),
+      }));
+      build.onLoad({ filter: /\.checksum$/ }, ({ path }) => ({
+        contents: checksumModule(path),
+        loader: 'js',
       }));
       build.onResolve({ filter: /\?raw$/ }, ({ path, resolveDir }) => ({
         path: resolve(resolveDir, path.slice(0, -'?raw'.length)),

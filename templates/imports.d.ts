@@ -8,6 +8,16 @@ declare module '*.hbs' {
   export default template;
 }
 
+/** The checksum of the script code, computed by templates/precompile.mjs. */
+declare module '*.checksum' {
+  const checksum: string;
+  export default checksum;
+}
+
+declare module '*/precompile.mjs' {
+  export function computeScriptCodeChecksum(directory: string): string;
+}
+
 /** A file's text as it is. */
 declare module '*?raw' {
   const text: string;

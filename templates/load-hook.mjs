@@ -1,10 +1,13 @@
+import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { templateModule, textModule } from './precompile.mjs';
+import { checksumModule, templateModule, textModule } from './precompile.mjs';
+
+const modulesByExtension = { '.hbs': templateModule, '.checksum': checksumModule };
 
 /** Node's module hook for templates and `?raw`; see register.mjs. */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
-  const moduleOf = search === '?raw' ? textModule : pathname.endsWith('.hbs') && templateModule;
+  const moduleOf = search === '?raw' ? textModule : modulesByExtension[extname(pathname)];
   if (!moduleOf) return nextLoad(url, context);
   return { format: 'module', source: moduleOf(fileURLToPath(url)), shortCircuit: true };
 }

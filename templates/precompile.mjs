@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
 import Handlebars from 'handlebars';
 
 /** The only helpers that templates may call besides Handlebars' own blocks; src/emit/render.ts defines them. */
@@ -35,6 +36,36 @@ export function templateModule(path) {
   const entries = partials.map((partial, i) => `${JSON.stringify(partial)}: p${i}`).join(', ');
   const main = Handlebars.precompile(ast, { ...options });
   return `${imports}export default { main: ${main}, partials: { ${entries} } };\n`;
+}
+
+/** Files in templates/ that no output is made from: the build's own code, and what editors and Python leave behind. */
+const notScriptCode =
+  /^package\/|\.mjs$|\.d\.ts$|\.checksum$|(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
+
+/**
+ * Returns twelve hexadecimal digits that cover the names and contents of all script parts, templates and agents.
+ *
+ * @param {string} directory
+ * @returns {string}
+ */
+export function computeScriptCodeChecksum(directory) {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.split(sep).join('/'))
+    .filter((name) => !notScriptCode.test(name) && statSync(join(directory, name)).isFile())
+    .sort();
+  const hash = createHash('sha256');
+  for (const name of names) hash.update(JSON.stringify([name, readFileSync(join(directory, name), 'utf8')]));
+  return hash.digest('hex').slice(0, 12);
+}
+
+/**
+ * Returns the ES module that stands for script-code.checksum. The build computes the checksum, so a run spends no time on it.
+ *
+ * @param {string} path
+ * @returns {string}
+ */
+export function checksumModule(path) {
+  return `export default ${JSON.stringify(computeScriptCodeChecksum(dirname(path)))};\n`;
 }
 
 /** The names in `{{> name}}`, sorted, each once. */

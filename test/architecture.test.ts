@@ -232,7 +232,7 @@ describe('the areas of the source', () => {
 
   it('are reached by imports that say the file, so that Node finds it unaided', () => {
     const relative = imports.filter(({ to }) => /^(?:grammar|src|templates)\//.test(to));
-    expect(relative.filter(({ to }) => !/\.(?:tsx?|hbs|json|conf\?raw)$/.test(to))).toEqual([]);
+    expect(relative.filter(({ to }) => !/\.(?:tsx?|hbs|json|checksum|conf\?raw)$/.test(to))).toEqual([]);
   });
 });
 

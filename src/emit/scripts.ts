@@ -9,7 +9,7 @@ import { secondsInWords } from '../plan/failover-time.ts';
 import type { AttributeRule, Plan, PlanFile } from '../plan/plan.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
-import { version } from '../version.ts';
+import { describeBuild, thisBuild } from './build-identity.ts';
 import { breakCommand, type CommandWord, isLiteral, nodeWords, type ScriptCommand } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
@@ -242,13 +242,14 @@ export function checksumOf(text: string): string {
 
 /**
  * The file of checksums. Its first line, a comment for sha256sum, has the release that writes the files, and its arguments.
+ * The checksum of the script code is a comment of its own, so that 0.2.0 can still read the first line.
  *
  * @param given the arguments, if the same files can be read again
  */
 export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
   const words = given === undefined ? '' : ` ${visibleJson(given).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${checksumOf(text)}  ${name}\n`);
-  return `# kp2pcm ${version}${words}\n${sums.join('')}`;
+  return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
@@ -340,7 +341,12 @@ export function emitScripts(
       ...own.map((part) => part.name),
       ...installed.map(({ path }) => `agent ${path.split('/').at(-1)}`),
     ];
-    const view = { ...page, version, parts: wrapText(titles.join(', '), 112), sum: sumOf(fixed) };
+    const view = {
+      ...page,
+      version: describeBuild(thisBuild),
+      parts: wrapText(titles.join(', '), 112),
+      sum: sumOf(fixed),
+    };
     return { name, text: renderTemplate(name, view) + fixed, executable: true };
   });
 }

@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compareText } from '../../grammar/source/diagnostic.ts';
+import { thisBuild } from '../../src/emit/build-identity.ts';
 import { type Diagnostic, type Plan, renderHuman } from '../../src/index.ts';
 import { cases, type FixtureCase, runCaseFrom } from '../fixtures.ts';
 import { differentLines, pageOf } from './different-lines.ts';
@@ -24,7 +25,10 @@ async function run(fixture: FixtureCase): Promise<Run> {
     if (result.exitCode !== fixture.exitCode || result.stdout !== '')
       throw new Error(`${fixture.name} ends with ${result.exitCode}: ${result.stdout}${result.stderr}`);
     const names = existsSync(bundle) ? readdirSync(bundle) : [];
-    const files = new Map(names.map((name) => [name, readFileSync(join(bundle, name), 'utf8')]));
+    // The checksum changes with every change of a template.
+    const read = (name: string): string =>
+      readFileSync(join(bundle, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
+    const files = new Map(names.map((name) => [name, read(name)]));
     const plan = files.get('plan.json');
     const { diagnostics } = JSON.parse(result.stderr);
     return { diagnostics, files, ...(plan && { plan: JSON.parse(plan) }) };

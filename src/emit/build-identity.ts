@@ -1,0 +1,18 @@
+import checksum from '../../templates/script-code.checksum';
+import { version } from '../version.ts';
+
+/** Identifies the kp2pcm that wrote an output. Two builds of one version differ in the checksum. */
+export interface BuildIdentity {
+  readonly version: string;
+  /** The checksum of all script parts, templates and agents. Releases up to 0.2.0 recorded none. */
+  readonly scriptCode?: string;
+}
+
+export const thisBuild: Required<BuildIdentity> = { version, scriptCode: checksum };
+
+/** Returns the version with its checksum, such as `0.3.0 (script code 0123456789ab)`. */
+export function describeBuild(build: BuildIdentity): string {
+  return build.scriptCode === undefined
+    ? build.version
+    : `${build.version} (script code ${build.scriptCode})`;
+}

@@ -1,0 +1,36 @@
+import { cpSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { thisBuild } from '../../src/emit/build-identity.ts';
+import { computeScriptCodeChecksum } from '../../templates/precompile.mjs';
+import { configuration, useWorkplace } from '../cli/cli-run.ts';
+
+const { write, path, kp2pcm } = useWorkplace();
+const templates = fileURLToPath(new URL('../../templates', import.meta.url));
+
+test.each([
+  ['scripts/run.sh', true],
+  ['agents/parts/ocf-agent.sh', true],
+  ['migrate.sh.hbs', true],
+  ['plain/new-template.hbs', true],
+  ['package/main.ts', false],
+  ['scripts/.run.sh.swp', false],
+  ['agents/parts/__pycache__/watch.pyc', false],
+])('a change of templates/%s changes the checksum of the script code: %s', (name, isScriptCode) => {
+  cpSync(templates, path('templates'), { recursive: true });
+  expect(computeScriptCodeChecksum(path('templates'))).toBe(thisBuild.scriptCode);
+  write({ [`templates/${name}`]: '# changed\n' });
+  expect(computeScriptCodeChecksum(path('templates')) !== thisBuild.scriptCode).toBe(isScriptCode);
+});
+
+test('migrate.sh on standard output and the output directory both record the checksum', async () => {
+  write({ 'lb1.conf': configuration(150) });
+  const { version, scriptCode } = thisBuild;
+  expect(scriptCode).toMatch(/^[0-9a-f]{12}$/);
+  expect((await kp2pcm(['lb1.conf'])).stdout).toContain(`# kp2pcm ${version} (script code ${scriptCode})`);
+  await kp2pcm(['-o', 'out', 'lb1.conf']);
+  expect(readFileSync(path('out', 'kp2pcm.sha256'), 'utf8').split('\n', 2)).toEqual([
+    `# kp2pcm ${version} ["lb1.conf"]`,
+    `# script code ${scriptCode}`,
+  ]);
+});
