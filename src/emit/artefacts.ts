@@ -1,7 +1,8 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
 import { emitPlan, emitReport } from './report.ts';
-import { emitScripts, scriptNames } from './scripts.ts';
+import { scriptNames } from './script-parts.ts';
+import { emitScripts } from './scripts.ts';
 
 /**
  * The artefacts of a plan, the whole bundle if no names are given, in the bundle's order.

@@ -40,7 +40,8 @@ import {
   reportUnstopped,
 } from './report-notify.ts';
 import { explainQuorum, minorityInWords } from './report-quorum.ts';
-import { isAgent, requiredBy } from './scripts.ts';
+import { requiredBy } from './script-needs.ts';
+import { isAgent } from './script-page.ts';
 
 /** For the section about IPVS; null if no node balances services. */
 function reportBalancing({ balancers = [], fates, instances }: Plan) {

@@ -12,7 +12,7 @@ import { type CommandWord, isLiteral } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { crmshConfiguration, isCrmshText } from './crmsh.ts';
 import { renderTemplate } from './render.ts';
-import { nodeVariables, viewOf } from './scripts.ts';
+import { nodeVariables, viewOf } from './script-page.ts';
 import { targetHead } from './target-head.ts';
 
 const how = [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planPage } from '../../src/emit/scripts.ts';
+import { planPage } from '../../src/emit/script-page.ts';
 import { translateAlone, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { requiredBy } from '../../src/emit/scripts.ts';
+import { requiredBy } from '../../src/emit/script-needs.ts';
 import { requireTool } from '../require-tool.ts';
 
 /** What a plan with this agent needs, besides what templates/scripts/needs.sh has for all. */

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { cibXml } from '../../src/emit/cib.ts';
-import { requiredBy, watchedBy } from '../../src/emit/scripts.ts';
+import { requiredBy, watchedBy } from '../../src/emit/script-needs.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { planPage } from '../../src/emit/scripts.ts';
+import { planPage } from '../../src/emit/script-page.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const plan = Object.values(samplePlans)[0];

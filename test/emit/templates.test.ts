@@ -2,7 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Handlebars from 'handlebars';
 import { describe, expect, it } from 'vitest';
 import { renderTemplate } from '../../src/emit/render.ts';
-import { emitScripts, planPage, scriptNames } from '../../src/emit/scripts.ts';
+import { planPage } from '../../src/emit/script-page.ts';
+import { scriptNames } from '../../src/emit/script-parts.ts';
+import { emitScripts } from '../../src/emit/scripts.ts';
 import { samplePlans } from './sample-plans.ts';
 
 const folder = new URL('../../templates/', import.meta.url);

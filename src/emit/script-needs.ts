@@ -1,0 +1,140 @@
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { releasesAlike } from '../../grammar/source/release.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { AttributeRule, Plan } from '../plan/plan.ts';
+import { type CommandWord, nodeWords } from './command-words.ts';
+
+/** Programs that an agent needs, and packages besides those of every cluster: of Debian 12 and 13, and of Fedora and its relatives. */
+interface Requirement {
+  readonly programs: readonly string[];
+  readonly debian?: string;
+  readonly fedora?: string;
+}
+
+const requirements: Readonly<Record<string, Requirement>> = {
+  'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
+  // Without them it reports itself as not installed.
+  'ocf:heartbeat:ethmonitor': {
+    programs: ['arping', 'bc'],
+    debian: 'iputils-arping bc',
+    fedora: 'iputils bc',
+  },
+  'ocf:heartbeat:ldirectord': {
+    programs: ['ldirectord', 'ipvsadm'],
+    debian: 'ldirectord',
+    fedora: 'ldirectord',
+  },
+  'ocf:heartbeat:nfsnotify': {
+    programs: ['killall', 'pgrep', 'sm-notify'],
+    debian: 'psmisc nfs-common',
+    fedora: 'psmisc nfs-utils',
+  },
+  'ocf:pacemaker:ping': { programs: ['ping'], debian: 'iputils-ping' },
+  'stonith:fence_xvm': { programs: ['fence_xvm'], debian: 'fence-virt', fedora: 'fence-virt' },
+};
+
+/** fence-agents-all leaves them out in one release or another. */
+const packagedAlone = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
+
+function requirementOf(agent: string): Requirement {
+  const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
+  const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
+  const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
+  const known = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
+  // Those of kp2pcm are installed by migrate.sh.
+  return /^ocf:(?!kp2pcm:)/.test(agent) ? { ...known, programs: [agent, ...known.programs] } : known;
+}
+
+/** What the nodes must have for these agents, as calls of functions that templates/scripts/plan.sh has. */
+export function requiredBy(agents: readonly string[]): string[][] {
+  const all = [...new Set(agents)].sort().map(requirementOf);
+  const packages = (system: 'debian' | 'fedora') =>
+    all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
+  const calls = {
+    requires: all.flatMap(({ programs }) => programs),
+    debian_has: packages('debian'),
+    fedora_has: packages('fedora'),
+  };
+  return Object.entries(calls).flatMap(([name, words]) =>
+    words.length > 0 ? [[name, ...new Set(words)]] : [],
+  );
+}
+
+/** What the places of groups depend on: attributes that agents set, and services that run on several nodes. */
+export function watchedBy(plan: Plan): string[][] {
+  const { setting, clones } = contentsOf(plan);
+  const attributes = plan.constraints.flatMap((rule) => {
+    const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
+    if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
+    const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
+    return [{ name: rule.attribute, agent: agent.id, bad: badValue(rule), by: rule.resource, isNeeded }];
+  });
+  const services = plan.colocations.flatMap(({ resource: by, with: other, score }) => {
+    const name = clones.find(({ id }) => id === other)?.of;
+    return name === undefined
+      ? []
+      : [{ name, agent: name, bad: '', by, isNeeded: typeof score === 'string' }];
+  });
+  const grouped = groupedBy([...attributes, ...services], ({ name }) => name);
+  return [...grouped.values()].map((all) => {
+    const [{ name, agent, bad }] = all;
+    const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
+    return ['watches', name, agent, bad, ...new Set(needing)];
+  });
+}
+
+/** The value that speaks against a node. Agents set 0 and 1, or the score itself. */
+function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+  if (rule.kind === 'score-attribute') return '-INFINITY';
+  const compared = rule.operation === 'lt' ? '0' : rule.value;
+  if (rule.score === '-INFINITY' || rule.score < 0) return compared;
+  return compared === '0' ? '1' : '0';
+}
+
+/** Groups that a node takes back only some time after it has returned, with the longest delay of their nodes. */
+function returnDelays(plan: Plan): string[][] {
+  return plan.constraints.flatMap((rule) => {
+    const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
+    const delays = agents.flatMap(({ agent, attributes }) =>
+      agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
+    );
+    return delays.length > 0 ? [['returns_after', rule.resource, `${Math.max(...delays)}`]] : [];
+  });
+}
+
+/** What the scripts must know of the nodes besides the commands, as calls of functions that templates/scripts/plan.sh has. */
+export function needsOf(plan: Plan): CommandWord[][] {
+  const { release, scripts = [], secrets, balancers = [], nodes } = plan;
+  const { addresses, primitives } = contentsOf(plan);
+  const word = nodeWords(nodes);
+  const alike = release && releasesAlike(release);
+  const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
+    JSON.stringify([user, group, access, path]),
+  );
+  const files = [...wanted.values()].flat();
+  const unitsMadeBy = (rule: string) =>
+    primitives.flatMap(({ agent, origin }) =>
+      origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
+    );
+  const [checked, notified] = [unitsMadeBy('managed-service'), unitsMadeBy('notified-service')];
+  return [
+    ...(release && alike
+      ? [['read_as', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
+      : []),
+    ...files.map(({ node, user = '', group = '', access, path }) => [
+      ...['needs_file', 'on', word(node), 'to', access, path],
+      ...(user === '' && group === '' ? [] : ['as', user]),
+      ...(group === '' ? [] : [group]),
+    ]),
+    ...requiredBy(primitives.map(({ agent }) => agent)),
+    ...watchedBy(plan),
+    ...returnDelays(plan),
+    ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
+    ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
+    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves', resource, leaves]] : [])),
+    ...(balancers.length > 0
+      ? [['balances', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
+      : []),
+    ...secrets.map(({ placeholder, kind, source }) => ['secret', placeholder, kind, source]),
+  ];
+}

@@ -1,0 +1,91 @@
+import { agentText } from '../../templates/agents/index.ts';
+import { secondsInWords } from '../plan/failover-time.ts';
+import type { Plan, PlanFile } from '../plan/plan.ts';
+import { visibleLine } from '../shell/quote-text.ts';
+import type { PcsDialect } from '../translation.ts';
+import { breakCommand, isLiteral, nodeWords, type ScriptCommand } from './command-words.ts';
+import { layOutCommands } from './commands.ts';
+import { wrapText } from './escaped-text.ts';
+import { explainQuorum } from './report-quorum.ts';
+import { needsOf } from './script-needs.ts';
+
+const width = 112;
+
+/** The first page of the scripts: all that is particular to a plan, as the templates lay it out. */
+export function planPage(plan: Plan, pcs: PcsDialect) {
+  const { nodes, cluster, files, instances, planId } = plan;
+  const word = nodeWords(nodes);
+  const commands = layOutCommands(plan, pcs);
+  const needs = needsOf(plan);
+  const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
+  return {
+    planId,
+    sources: visibleLine(plan.sources.join(', ')),
+    decisions: decisionsOf(plan).map((text) => wrapText(visibleLine(`- ${text}`), width, '  ')),
+    variables: nodeVariables(plan),
+    nodes: nodes.map(({ name }) => word(name)),
+    clusterName: cluster.name,
+    tokenMs: `${cluster.tokenMs}`,
+    failover: secondsInWords(cluster.failoverMs),
+    takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
+    /** The line of versions whose syntax the commands have; null if all lines take them. */
+    pcs: pcs === 'portable' ? null : pcs,
+    clusterCommands: viewOf(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: viewOf(commands.filter(({ step }) => step === 'configure')),
+    needs: needs.map(breakCommand),
+    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
+    /** Files for the nodes: those of the plan, and agents, which are the same for all plans. */
+    files: files
+      .filter((file) => !isAgent(file))
+      .map(({ node, ...file }) => ({
+        ...file,
+        /** The one node that gets it; null: all do. */
+        node: node === undefined ? null : word(node),
+        why: visibleLine(file.why),
+      })),
+  };
+}
+
+export function isAgent({ content }: Pick<PlanFile, 'content'>): boolean {
+  return Object.values(agentText).some((text) => text === content);
+}
+
+/** Commands as lines, each section with its heading. */
+export function viewOf(commands: readonly ScriptCommand[]) {
+  return commands.map(({ heading, words }, index) => ({
+    isFirst: index === 0,
+    comments: heading === undefined ? [] : wrapText(visibleLine(heading), width - 2),
+    lines: breakCommand(words),
+  }));
+}
+
+/** Editable variables at the head of the scripts, for names that are assumed. */
+export function nodeVariables({ nodes }: Plan) {
+  return nodes.flatMap(({ name, variable, file, addresses }) => {
+    if (variable === undefined) return [];
+    const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
+    const known = addresses.length > 0 ? `, ${addresses.join(', ')}` : '';
+    return [
+      {
+        name: variable,
+        value: name,
+        comment: visibleLine(`assumed: what uname -n prints on ${whose}${known}`),
+      },
+    ];
+  });
+}
+
+/** What an administrator has to accept or do before the first run, in a line or two each; MIGRATION.md has the rest. */
+function decisionsOf(plan: Plan): string[] {
+  const { cluster, nodes, manualSteps } = plan;
+  const before = manualSteps
+    .filter(({ when }) => when === 'before')
+    .map(({ title }) => title.replace(/\.$/, ''));
+  return [
+    ...(before.length > 0 ? [`To do before the migration: ${before.join('; ')}.`] : []),
+    cluster.fencing === 'none'
+      ? 'Fencing is off, as Keepalived had none: a node that hangs may keep addresses that another one has taken over.'
+      : 'Fencing is on: a node that stops responding is fenced before its addresses start elsewhere.',
+    explainQuorum(cluster, nodes.length).partition,
+  ];
+}

@@ -1,0 +1,79 @@
+import type { PartName } from '../../templates/scripts/index.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+
+export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
+export type ScriptName = (typeof scriptNames)[number];
+
+/** A file of templates/scripts, the scripts that have it, and when: always, if nothing is said. */
+interface Part {
+  readonly name: PartName;
+  readonly in: readonly ScriptName[];
+  readonly when?: (plan: Plan) => boolean;
+}
+
+const all = scriptNames;
+const running: readonly ScriptName[] = ['migrate.sh', 'rollback.sh', 'check.sh'];
+const changing: readonly ScriptName[] = ['migrate.sh', 'rollback.sh'];
+const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
+
+const usesAgent = (pattern: RegExp) => (plan: Plan) =>
+  contentsOf(plan).primitives.some(({ agent }) => pattern.test(agent));
+
+/** In the order in which they stand in a script. Those of the second half add to lists that the first half has begun. */
+const parts: readonly Part[] = [
+  { name: 'run', in: all },
+  { name: 'nodes', in: all },
+  { name: 'notes', in: all },
+  { name: 'plan', in: running },
+  { name: 'addresses', in: running },
+  { name: 'placeholders', in: changing },
+  { name: 'keepalived', in: ['migrate.sh', 'rollback.sh', 'backup.sh'] },
+  { name: 'pacemaker', in: running },
+  { name: 'node-state', in: running },
+  { name: 'checklist', in: running },
+  { name: 'save', in: ['migrate.sh', 'backup.sh'] },
+  { name: 'remove-plan', in: changing },
+  { name: 'needs', in: ['migrate.sh'] },
+  { name: 'preflight', in: ['migrate.sh'] },
+  { name: 'cluster', in: ['migrate.sh'] },
+  { name: 'configure', in: ['migrate.sh'] },
+  { name: 'merge-plans', in: ['migrate.sh'] },
+  { name: 'run-commands', in: ['migrate.sh'] },
+  { name: 'change', in: ['migrate.sh'] },
+  { name: 'cutover', in: ['migrate.sh'] },
+  { name: 'leave-cluster', in: ['rollback.sh'] },
+  { name: 'migrate', in: ['migrate.sh'] },
+  { name: 'backup', in: ['backup.sh'] },
+  { name: 'rollback', in: ['rollback.sh'] },
+  { name: 'check', in: ['check.sh'] },
+  {
+    name: 'node-parameters',
+    in: running,
+    when: (plan) => contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
+  },
+  { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
+  { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
+  { name: 'followed', in: changing, when: ({ followed = [] }) => followed.length > 0 },
+  { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).hasMounts },
+  { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },
+  {
+    name: 'virtual-interfaces',
+    in: ['migrate.sh'],
+    when: (plan) =>
+      contentsOf(plan).addresses.some(({ leaves }) => leaves) || usesAgent(/^ocf:kp2pcm:vmac$/)(plan),
+  },
+  { name: 'balancers', in: running, when: ({ balancers: some = [] }) => some.length > 0 },
+  {
+    name: 'give-back-network',
+    in: ['rollback.sh'],
+    when: usesAgent(/^ocf:kp2pcm:(?:notify|fifo|vmac|no-accept)$|^ocf:heartbeat:Route$/),
+  },
+];
+
+/** The names of the parts that a script of this plan has, in their order. */
+export function partsOf(plan: Plan, script: ScriptName): PartName[] {
+  return parts
+    .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))
+    .map(({ name }) => name);
+}
