@@ -98,3 +98,28 @@ export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: str
     });
   return { cib: smaller, plan: { ...plan, resources } };
 }
+
+/** Removes the resources that a part of the plan does not have from a CIB, with their constraints and their history. */
+export function keepResourcesOf(cib: string, part: Plan): string {
+  const kept = new Set(part.resources.map(({ id }) => id));
+  const removeElements = (text: string, element: string, references: string): string =>
+    text.replace(
+      new RegExp(`<${element}( [^>]*?)(?:/>|>[\\s\\S]*?</${element}>)`, 'g'),
+      (whole, attributes) => {
+        // The history of a clone may have the number of the instance behind its id.
+        const ids = attributes.matchAll(new RegExp(` (?:${references})="([^":]*)`, 'g'));
+        return [...ids].every(([, id]) => kept.has(id)) ? whole : '';
+      },
+    );
+  let smaller = cib;
+  for (const element of ['group', 'clone', 'primitive', 'lrm_resource'])
+    smaller = removeElements(smaller, element, 'id');
+  for (const element of ['rsc_location', 'rsc_colocation', 'rsc_order'])
+    smaller = removeElements(smaller, element, 'rsc|with-rsc|first|then');
+  return smaller;
+}
+
+/** True if a rule of the CIB compares the node attribute or takes its score from it. */
+export function hasRuleAbout(cib: string, attribute: string): boolean {
+  return cib.includes(`attribute=${quoteXml(attribute)}`);
+}

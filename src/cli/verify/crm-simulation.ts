@@ -2,6 +2,7 @@ import type { ExecFileException } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterEvent, type Conditions, usualConditions } from '../../keepalived/election.ts';
+import type { Plan } from '../../plan/plan.ts';
 import {
   type PacemakerState,
   placementKey,
@@ -9,6 +10,7 @@ import {
   type Scheduler,
   type VerificationSubject,
 } from '../../verify/compare.ts';
+import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
 import {
   attributesOn,
   mostChanges,
@@ -16,7 +18,14 @@ import {
   type WatchedAttribute,
   watchedAttributes,
 } from '../../verify/placement-model.ts';
-import { withAttributes, withFewerAddresses, withNodes, withReturned } from '../../verify/simulated-cib.ts';
+import {
+  hasRuleAbout,
+  keepResourcesOf,
+  withAttributes,
+  withFewerAddresses,
+  withNodes,
+  withReturned,
+} from '../../verify/simulated-cib.ts';
 
 /** A program ended with an error; the message has its last lines. */
 export class ProgramFailed extends Error {}
@@ -61,9 +70,22 @@ export function programRunner(env: Environment): RunProgram {
   };
 }
 
-interface SimulatedState extends PacemakerState {
+/** Groups that are simulated together, and the node attributes that their places depend on. */
+interface SimulatedPart {
+  readonly plan: Plan;
+  readonly watched: readonly WatchedAttribute[];
+  /** The states that have been simulated, by what the scheduler was told. */
+  readonly states: Map<string, Promise<PartState>>;
+}
+
+interface PartState extends Pick<PacemakerState, 'placements'> {
+  readonly part: SimulatedPart;
   /** The CIB with its status. */
   readonly file: string;
+}
+
+interface SimulatedState extends PacemakerState {
+  readonly parts: readonly PartState[];
 }
 
 /** What has happened since the state before. */
@@ -89,14 +111,16 @@ export function cibFor(version: string, cib: string): string {
 
 /**
  * A cluster in crm_simulate: CIB files whose status the scheduler carries on from state to state. Nothing runs but the
- * scheduler: neither agents nor root are needed. A state that was reached before is not simulated again.
+ * scheduler: neither agents nor root are needed. A state that was reached before is not simulated again. After the first
+ * start, groups that do not depend on each other have CIB files of their own.
  */
 export class CrmSimulation implements Scheduler {
   private readonly place: { readonly run: RunProgram; readonly directory: string };
   private readonly small: ReturnType<typeof withFewerAddresses>;
   private readonly watched: readonly WatchedAttribute[];
   private readonly running: RunningServices;
-  private readonly states = new Map<string, Promise<SimulatedState>>();
+  private started: Promise<SimulatedState> | undefined;
+  private fileCount = 0;
 
   /**
    * @param cib the configuration; its nodes and its status are replaced
@@ -110,28 +134,46 @@ export class CrmSimulation implements Scheduler {
   }
 
   async start(): Promise<PacemakerState> {
-    const { early, ...started } = await this.firstStart();
+    this.started ??= this.firstStart();
+    const { early, ...started } = await this.started;
     return { ...(await this.withServices(started)), ...(early && { early }) };
   }
 
-  private firstStart(): Promise<SimulatedState> {
+  private async firstStart(): Promise<SimulatedState> {
     const conditions = this.running.besides(usualConditions, new Map(), 'at once');
-    return this.once('start', async (file) => {
-      const nodes = this.small.plan.nodes.map(({ name }) => name);
-      const begin = async (cib: string) => {
-        const silent = new Map(nodes.map((name) => [name, {}]));
-        const { placements: early } = await this.simulate(withNodes(cib, silent), file);
-        const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
-        return { ...(await this.simulate(withNodes(cib, reported), file)), early, conditions };
-      };
-      try {
-        // Without the schema, against which the file is checked once before, a run takes less than half the time.
-        return await begin(this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"'));
-      } catch (error) {
-        if (!(error instanceof ProgramFailed)) throw error;
-        return begin(this.small.cib);
-      }
+    const { plan } = this.small;
+    const nodes = plan.nodes.map(({ name }) => name);
+    const begin = async (cib: string) => {
+      const silent = new Map(nodes.map((name) => [name, {}]));
+      const { placements: early } = await this.simulate(withNodes(cib, silent), plan);
+      const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
+      return { ...(await this.simulate(withNodes(cib, reported), plan)), early };
+    };
+    // Without the schema, against which the file is checked once before, a run takes less than half the time.
+    const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
+    const { file, placements, early } = await begin(unchecked).catch((error: unknown) => {
+      if (!(error instanceof ProgramFailed)) throw error;
+      return begin(this.small.cib);
     });
+    const whole = readFileSync(file, 'utf8');
+    const parts = splitIntoIndependentParts(plan).map((part) => this.extractPart(part, whole, placements));
+    return { conditions, placements, early, parts };
+  }
+
+  /** Returns the state of one part, given the CIB and the placements of the whole cluster. */
+  private extractPart(plan: Plan, wholeCib: string, placements: PacemakerState['placements']): PartState {
+    const cib = keepResourcesOf(wholeCib, plan);
+    const ids = new Set(plan.resources.map(({ id }) => id));
+    const watched = this.watched.filter(({ attribute, isCounted }) =>
+      isCounted
+        ? ids.has(attribute.replace(/^(?:fail-count|last-failure)-|#.*$/g, ''))
+        : hasRuleAbout(cib, attribute),
+    );
+    return {
+      part: { plan, watched, states: new Map() },
+      file: this.writeStateFile(cib),
+      placements: new Map([...placements].filter(([id]) => ids.has(id))),
+    };
   }
 
   async next(
@@ -168,44 +210,58 @@ export class CrmSimulation implements Scheduler {
     return this.withServices(await this.settled(state, changed, { quorate, told }), quorate, left - 1);
   }
 
+  private async settled(
+    before: SimulatedState,
+    conditions: Conditions,
+    change: Change,
+  ): Promise<SimulatedState> {
+    const parts: PartState[] = [];
+    // One after the other, because the caller already runs one scenario per processor.
+    for (const state of before.parts) parts.push(await this.settlePart(state, conditions, change));
+    return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
+  }
+
   /**
    * What the scheduler makes of a change. It depends on where the groups were and on what it is told: other conditions of which
    * it is told the same are the same state to it, whatever led there.
    */
-  private async settled(
-    { file: from, placements }: SimulatedState,
+  private settlePart(
+    { part, file: from, placements }: PartState,
     conditions: Conditions,
     { quorate, injected = [], silent, told = [] }: Change,
-  ): Promise<SimulatedState> {
+  ): Promise<PartState> {
     const attributes = (node: string) => {
-      const known = node === silent ? this.watched.filter(({ isCounted }) => isCounted) : this.watched;
+      const known = node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
       return attributesOn(known, node, conditions);
     };
-    const nodes = this.small.plan.nodes.map(({ name }) =>
+    const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(attributes(name)),
     );
     const places = [...placements].map(([id, placement]) => `${id} ${placementKey(placement)}`);
-    const state = await this.once([...nodes, quorate, ...injected, ...places].join('|'), async (file) => {
+    const key = [...nodes, quorate, ...injected, ...places].join('|');
+    const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
       if (silent !== undefined) cib = withReturned(cib, silent, attributes(silent));
       for (const node of told) cib = withAttributes(cib, node, attributes(node));
-      return { ...(await this.simulate(cib, file, injected, quorate)), conditions };
-    });
-    return { ...state, conditions };
+      return { ...(await this.simulate(cib, part.plan, injected, quorate)), part };
+    };
+    const state = part.states.get(key) ?? simulateChange();
+    part.states.set(key, state);
+    return state;
   }
 
-  private once(key: string, make: (file: string) => Promise<SimulatedState>): Promise<SimulatedState> {
-    const made = this.states.get(key) ?? make(join(this.place.directory, `state-${this.states.size}.xml`));
-    this.states.set(key, made);
-    return made;
+  private writeStateFile(cib: string): string {
+    const file = join(this.place.directory, `state-${this.fileCount++}.xml`);
+    writeFileSync(file, cib);
+    return file;
   }
 
-  /** Lets the scheduler do what it wants to with a CIB, and writes what comes of it into the file. */
-  private async simulate(cib: string, file: string, injected: readonly string[] = [], quorate = true) {
+  /** Lets the scheduler do what it wants to with a CIB, and writes what comes of it into a new file. */
+  private async simulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
     // 2.1.5 does not undo a have-quorum="0" of the file by the option alone.
-    writeFileSync(file, quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
+    const file = this.writeStateFile(quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
-    return { placements: placementsIn(output, this.small.plan), file };
+    return { placements: placementsIn(output, plan), file };
   }
 }

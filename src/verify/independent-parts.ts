@@ -1,0 +1,82 @@
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Group, Plan } from '../plan/plan.ts';
+
+/**
+ * Splits a plan into parts whose groups Pacemaker places without regard to the groups of the other parts. The simulation
+ * needs one run per state of a part, instead of one per combination of their states.
+ *
+ * @returns plans that have only the resources of one part; the plan itself if it cannot be split
+ */
+export function splitIntoIndependentParts(plan: Plan): Plan[] {
+  const { groups } = contentsOf(plan);
+  // Pacemaker breaks a tie by the number of resources on each node, which depends on all groups. In a pair, a tie can only
+  // occur at the first start, because later one of the two nodes already holds the group.
+  if (plan.nodes.length > 2 && groups.some((group) => canNodesTie(plan, group))) return [plan];
+  const neighbours = findNeighbours(plan);
+  const assigned = new Set<string>();
+  const parts: Plan[] = [];
+  for (const group of groups) {
+    if (assigned.has(group.id)) continue;
+    const ids = new Set([group.id]);
+    for (const id of ids) for (const neighbour of neighbours.get(id) ?? []) ids.add(neighbour);
+    for (const id of ids) assigned.add(id);
+    // Fencing devices belong to every part, since fencing levels refer to them.
+    const resources = plan.resources.filter(
+      (resource) => ids.has(resource.id) || ('agent' in resource && resource.agent.startsWith('stonith:')),
+    );
+    parts.push({ ...plan, resources });
+  }
+  return parts.length > 1 ? parts : [plan];
+}
+
+/** Returns for each resource the resources that must be simulated together with it. */
+function findNeighbours(plan: Plan): ReadonlyMap<string, readonly string[]> {
+  const dependencies = [
+    ...plan.colocations.map(({ resource, with: needed }) => ({ dependent: resource, needed })),
+    ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
+  ];
+  const dependents = new Set(dependencies.map(({ dependent }) => dependent));
+  // A clone that depends on nothing runs on the same nodes wherever the groups are, so several parts can share it.
+  const shared = new Set(contentsOf(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)));
+  const members = plan.resources.flatMap((resource) => {
+    const ids = resource.kind === 'group' ? resource.members : resource.kind === 'clone' ? [resource.of] : [];
+    return ids.map((needed) => ({ dependent: resource.id, needed }));
+  });
+  const edges = [
+    ...members.flatMap(({ dependent, needed }) => [
+      [dependent, needed],
+      [needed, dependent],
+    ]),
+    ...dependencies.flatMap(({ dependent, needed }) => [
+      [dependent, needed],
+      ...(shared.has(needed) ? [] : [[needed, dependent]]),
+    ]),
+  ] as [string, string][];
+  const bySource = groupedBy(edges, ([source]) => source);
+  return new Map([...bySource].map(([source, found]) => [source, found.map(([, target]) => target)]));
+}
+
+/** True if some combination of failed checks gives two nodes the same score for the group. */
+function canNodesTie(plan: Plan, group: Group): boolean {
+  const locations = contentsOf(plan).locations.get(group.id) ?? [];
+  if (locations.some(({ kind }) => kind === 'score-attribute')) return true;
+  const colocated = plan.colocations.filter(({ resource, with: other }) =>
+    [resource, other].includes(group.id),
+  );
+  const taken = new Set<number>();
+  for (const { name } of plan.nodes) {
+    const own = locations.filter(({ node }) => node === undefined || node === name);
+    if (own.some(({ kind }) => kind === 'avoids')) continue;
+    let sums = new Set([0]);
+    for (const constraint of [...own, ...colocated]) {
+      if (!('score' in constraint) || typeof constraint.score !== 'number') continue;
+      const { score } = constraint;
+      const isAlwaysAdded = 'kind' in constraint && constraint.kind === 'prefers';
+      sums = new Set([...sums].flatMap((sum) => (isAlwaysAdded ? [sum + score] : [sum, sum + score])));
+    }
+    if ([...sums].some((sum) => taken.has(sum))) return true;
+    for (const sum of sums) taken.add(sum);
+  }
+  return false;
+}

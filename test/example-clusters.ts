@@ -1,0 +1,32 @@
+interface ExampleNode {
+  /** Each number gives other VIPs. */
+  readonly cluster?: number;
+  readonly priority: number;
+  readonly instances?: number;
+}
+
+/** Returns the keepalived.conf of one node. Each instance has its own VIP and its own check. */
+export function pairConfiguration({ cluster = 0, priority, instances = 1 }: ExampleNode): string {
+  return Array.from(
+    { length: instances },
+    (_, index) => `vrrp_script chk_${index} {
+    script "/usr/local/bin/check-${index}.sh"
+    user root
+    interval 2
+    weight -60
+}
+vrrp_instance VI_${index} {
+    state BACKUP
+    interface eth0
+    virtual_router_id ${index + 1}
+    priority ${priority}
+    virtual_ipaddress {
+        10.${cluster >> 8}.${cluster & 255}.${index + 100}/24
+    }
+    track_script {
+        chk_${index}
+    }
+}
+`,
+  ).join('');
+}

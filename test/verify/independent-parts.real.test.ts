@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { CrmSimulation, programRunner, type RunProgram } from '../../src/cli/verify/crm-simulation.ts';
+import { cibXml } from '../../src/emit/cib.ts';
+import { Comparison } from '../../src/verify/compare.ts';
+import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { useWorkplace } from '../cli/cli-run.ts';
+import { pairConfiguration } from '../example-clusters.ts';
+import { translateNodes } from '../memory-tree.ts';
+import { requireTool } from '../require-tool.ts';
+import { subjectOf } from './play.ts';
+
+const { path } = useWorkplace();
+
+it.skipIf(!requireTool('crm_simulate'))(
+  'every pair of failed checks needs only a few runs of crm_simulate per instance',
+  async () => {
+    const instances = 6;
+    const [a, b] = [150, 100].map((priority) => pairConfiguration({ priority, instances }));
+    const subject = subjectOf(translateNodes({ a: a ?? '', b: b ?? '' }));
+    if (!subject) throw new Error('the example cannot be translated');
+    const scenarios = chooseScenarios(subject.elections, { count: 0, seed: 1 }).scenarios.filter((events) =>
+      events.every((event) => 'object' in event && event.object.kind === 'script'),
+    );
+    let runs = 0;
+    const run: RunProgram = (...call) => {
+      runs++;
+      return programRunner(process.env)(...call);
+    };
+    const simulation = new CrmSimulation(cibXml(subject.plan), subject, { run, directory: path() });
+    const comparison = new Comparison(subject, simulation);
+    await comparison.playAll(scenarios, 2);
+    expect(comparison.result()).toMatchObject({ scenarios: 276, differences: [] });
+    // A group has four combinations of its two checks, and two nodes on which it can have been before.
+    expect(runs).toBeLessThanOrEqual(2 + instances * 8);
+  },
+);

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { contentsOf } from '../../src/plan/contents.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { splitIntoIndependentParts } from '../../src/verify/independent-parts.ts';
+import { pairConfiguration } from '../example-clusters.ts';
+import { planNodes } from '../memory-tree.ts';
+
+function planWithPriorities(...priorities: number[]): Plan {
+  const texts = priorities.map((priority, index) => [
+    `n${index}`,
+    pairConfiguration({ priority, instances: 3 }),
+  ]);
+  return planNodes(Object.fromEntries(texts)).plan;
+}
+
+const listGroups = (plan: Plan): string[] =>
+  splitIntoIndependentParts(plan).map((part) =>
+    contentsOf(part)
+      .groups.map(({ id }) => id)
+      .join(' '),
+  );
+
+it.each([
+  ['a pair', [150, 100], ['VI_0', 'VI_1', 'VI_2']],
+  ['a pair with equal priorities', [100, 100], ['VI_0', 'VI_1', 'VI_2']],
+  ['three nodes that never tie', [150, 120, 100], ['VI_0', 'VI_1', 'VI_2']],
+  ['three nodes with equal priorities', [150, 100, 100], ['VI_0 VI_1 VI_2']],
+  ['three nodes that tie when a check fails', [200, 160, 100], ['VI_0 VI_1 VI_2']],
+])('groups are simulated separately unless a tie could connect them: %s', (_what, priorities, parts) => {
+  expect(listGroups(planWithPriorities(...priorities))).toEqual(parts);
+});
+
+it.each([
+  ['each other', ['VI_0', 'VI_2'], ['VI_1', 'check-chk_1-clone'], ['VI_0 VI_2', 'VI_1']],
+  ['one clone', ['VI_0', 'check-chk_0-clone'], ['VI_1', 'check-chk_0-clone'], ['VI_0', 'VI_1', 'VI_2']],
+  [
+    'a chain through a clone',
+    ['check-chk_0-clone', 'VI_0'],
+    ['VI_1', 'check-chk_0-clone'],
+    ['VI_0 VI_1', 'VI_2'],
+  ],
+])(
+  'groups that are colocated with %s are split as their dependencies allow',
+  (_what, first, second, parts) => {
+    const plan = planWithPriorities(150, 100);
+    const colocations = [first, second].map(([resource = '', other = '']) => ({
+      id: `${resource}-${other}`,
+      origin: plan.cluster.origins.name,
+      resource,
+      with: other,
+      score: 'INFINITY' as const,
+    }));
+    expect(listGroups({ ...plan, colocations })).toEqual(parts);
+  },
+);
