@@ -70,7 +70,7 @@ export {
   usualConditions,
 } from './keepalived/election.ts';
 export { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from './node-name.ts';
-export { type AddressForm, addressFormsOf, servicesOf } from './plan/contents.ts';
+export { type AddressForm, addressFormsOf, profileOf, servicesOf } from './plan/contents.ts';
 export type * from './plan/plan.ts';
 export { fateKinds, planFormat } from './plan/plan.ts';
 export { quoteText } from './shell/quote-text.ts';

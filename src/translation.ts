@@ -6,7 +6,7 @@ import type { QuorumPolicy } from './companion/choices.ts';
 import type { Companion } from './companion/companion.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import type { AddressForm } from './plan/contents.ts';
-import type { Plan } from './plan/plan.ts';
+import type { AgentProfile, Plan } from './plan/plan.ts';
 
 /** A node of the cluster and the file that configures it. */
 export interface NodeInput {
@@ -32,7 +32,7 @@ export interface TranslateOptions {
   readonly keepalived?: Release;
   /** Overrides the quorum policy that follows from the number of nodes. */
   readonly quorum?: QuorumPolicy;
-  /** The Pacemaker cluster's name; default: `keepalived`. */
+  /** The Pacemaker cluster's name; default: as in `earlierPlan`, else the names of the nodes. */
   readonly clusterName?: string;
   /** The pcs syntax of the plan's commands; default: `portable`. */
   readonly pcs?: PcsDialect;
@@ -46,8 +46,15 @@ export interface TranslateOptions {
   readonly lvs?: LvsKeeper;
   /** The translation of use_vmac: the addresses move to the base interface (default), or keep a macvlan with their MAC. */
   readonly vmac?: VmacKeeping;
-  /** Whether each address has a resource of its own, or those of an instance share one; default: as in `former`, else by their number. */
+  /** Whose resource agents the cluster uses; default: as in `earlierPlan`, else `standard`. */
+  readonly agents?: AgentProfile;
+  /**
+   * In the fast profile: whether each VIP has its own resource, or those of an instance share one; default: as in
+   * `earlierPlan` or `former`, else `migrating`. Without `agents`, `migrating` and `list` select the fast profile.
+   */
   readonly addresses?: AddressForm;
+  /** The plan that a cluster may have already. The new plan keeps its profile, forms of VIPs, cluster name and token. */
+  readonly earlierPlan?: Plan;
   /** By group, in the plan before this one, which a cluster may have: one address more must not rebuild the others. */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }

@@ -267,7 +267,7 @@ const limitOf = (path: string) =>
 
 /** Longer ones, each with the reason why it is one thing. */
 const longFiles: Readonly<Record<string, string>> = {
-  'templates/agents/IPaddr2': 'an OCF agent is one file by nature',
+  'templates/agents/vip': 'an OCF agent is one file by nature',
   'templates/agents/notify': 'the same',
   'templates/agents/parts/watch.py': 'one process on each node, which is one file there',
   'test/emit/sample-plans.ts': 'data: plans that no configuration gives',

@@ -18,6 +18,12 @@ export function memoryTree(
   return memoryFileTree(new Map(contents));
 }
 
+/**
+ * Most tests describe the fast profile, which has more agents and more forms of VIPs. The fixtures have the default profile,
+ * and so does a test that passes `agents: 'standard'`.
+ */
+const usualOptions: TranslateOptions = { agents: 'fast' };
+
 /** Translates the configurations of named nodes. */
 export function translateNodes(
   texts: Readonly<Record<string, string>>,
@@ -27,7 +33,7 @@ export function translateNodes(
     Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.conf`, text])),
   );
   const nodes = Object.keys(texts).map((name) => ({ name, path: `${name}.conf`, named: true }));
-  return translate({ nodes, files, options });
+  return translate({ nodes, files, options: { ...usualOptions, ...options } });
 }
 
 /** The same, where there has to be a plan. */
@@ -42,7 +48,8 @@ export function planNodes(
 /** Translates one file without a node name. */
 export function translateAlone(text: string, options: TranslateOptions = {}): Translation {
   const files = memoryTree({ 'keepalived.conf': text });
-  return translate({ nodes: [{ name: 'node1', path: 'keepalived.conf', named: false }], files, options });
+  const nodes = [{ name: 'node1', path: 'keepalived.conf', named: false }];
+  return translate({ nodes, files, options: { ...usualOptions, ...options } });
 }
 
 export function codesOf(translation: Pick<Translation, 'diagnostics'>): string[] {

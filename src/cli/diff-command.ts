@@ -7,7 +7,6 @@ import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { renderJson, renderMarkdown, renderText } from '../diff/render.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
-import { addressFormsOf } from '../plan/contents.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames, type NodeInput } from '../translation.ts';
 import { damageOf, namesIn, savedText, statusOf } from './disk-file-tree.ts';
@@ -38,8 +37,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const aliases = aliasesOf(nodesOf(before), nodesOf(after));
   const first = await loadSide(before, { ...session, words: before.files, onlyName, aliases });
   if ('exitCode' in first) return first;
-  const former = first.plan && addressFormsOf(first.plan);
-  const second = await loadSide(after, { ...session, words: after.files, onlyName, former });
+  const second = await loadSide(after, { ...session, words: after.files, onlyName, earlierPlan: first.plan });
   if ('exitCode' in second) return second;
   return compare(first, second, session);
 }
@@ -186,8 +184,9 @@ function parsePlan(text: string): Pick<Bundle, 'plan' | 'planProblem'> {
   if (plan === undefined) return { planProblem: damageOf(text) ?? 'it is not JSON' };
   if (plan?.format !== planFormat) return { planProblem: `its format is not ${planFormat}` };
   const names = 'nodes instances properties resources constraints files manualSteps fates commands';
-  const hasLists = names.split(' ').every((name) => Array.isArray(plan[name as keyof Plan]));
-  return hasLists && plan.cluster instanceof Object
+  const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);
+  const hasLists = names.split(' ').every((name) => isList(plan[name as keyof Plan]));
+  return hasLists && typeof plan.cluster?.origins?.token?.why === 'string'
     ? { plan: { ...laterLists, ...plan } }
     : { planProblem: 'parts of it are missing' };
 }

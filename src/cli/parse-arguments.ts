@@ -1,7 +1,9 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
-import { addressForms } from '../plan/contents.ts';
+import { isClusterName } from '../plan/cluster-name.ts';
+import { addressForms, needsFastProfile } from '../plan/contents.ts';
+import { agentProfiles } from '../plan/plan.ts';
 import {
   lvsKeepers,
   pcsDialects,
@@ -20,7 +22,7 @@ const colorModes = ['auto', 'always', 'never'] as const;
 export const severities = ['error', 'warning', 'note'] as const;
 
 /** The options of a command line; absent if not given. */
-export interface Options extends Omit<TranslateOptions, 'companion'> {
+export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> {
   readonly emit?: (typeof emitted)[keyof typeof emitted];
   readonly output?: string;
   readonly overwrite?: boolean;
@@ -84,13 +86,14 @@ const input: OptionRows = {
 };
 
 const cluster: OptionRows = {
-  '--cluster-name <name>': ['name of the cluster (default: keepalived)', clusterName],
+  '--agents <profile>': ['standard (the distribution’s agents, default) or fast', agentProfiles],
+  '--cluster-name <name>': ['name of the cluster (default: after its nodes)', clusterName],
   '--quorum <policy>': [`no-quorum-policy: ${quorumPolicies.join(', ')}`, quorumPolicies],
   '--fencing <kind>': ['none: no fencing, even if kp2pcm.yaml has devices or needs them', ['none']],
   '--manage-services': 'let Pacemaker run the services behind checks and notify scripts',
   '--lvs <checker>': ['checker for virtual_server: keepalived (default) or ldirectord', lvsKeepers],
   '--addresses <form>': [
-    'resources of addresses: single (one each), or list; default: by their number',
+    'resources of VIPs in the fast profile: migrating (default), single or list',
     addressForms,
   ],
   '--vmac <mode>': ['virtual MAC address (use_vmac): drop (default) or macvlan', vmacKeepings],
@@ -206,9 +209,8 @@ function keepalivedRelease(text: string): Release | '' {
   return releaseNamed(text) ?? refuse(`Allowed choices are ${choices}.`);
 }
 
-/** The rule of `pcs cluster setup`, which refuses other names without --force (measured with 0.11.5) and treats a leading hyphen as an option. */
 function clusterName(name: string): string {
-  if (/^[A-Za-z0-9_][A-Za-z0-9_-]{0,31}$/.test(name)) return name;
+  if (isClusterName(name)) return name;
   return refuse('It takes 1 to 32 letters, digits, underscores and hyphens, no hyphen first.');
 }
 
@@ -343,6 +345,8 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
     return `'--pcs' sets the syntax of pcs commands, and ${emit} has none`;
+  if (options.agents === 'standard' && options.addresses && needsFastProfile(options.addresses))
+    return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
   if (texts && command !== 'diff' && !check) return "'--texts' is for 'diff' and '--check'";
   // A bundle remembers from which files it was written.
   if (words.length === 0 && !check && command !== 'page')

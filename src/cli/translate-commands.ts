@@ -9,7 +9,6 @@ import { countFates, fatesInWords, groupFates } from '../emit/report-fates.ts';
 import { checksumOf } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
 import { isNotAsWritten } from '../keepalived/not-as-written.ts';
-import { addressFormsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
@@ -32,20 +31,13 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
       const { document, ...said } = describeNodes(input);
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
-  const former = directory === undefined ? undefined : formsIn(directory);
+  const earlierPlan = directory === undefined ? undefined : ifReadable(() => readBundle(directory).plan);
   const finish = directory === undefined ? print : check ? compareBundle : replaceBundle;
-  const result = await withPlan({ ...session, former }, finish);
+  const result = await withPlan({ ...session, earlierPlan }, finish);
   // Programs get all, and so does whoever has asked that a message decide the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
   return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
-}
-
-function formsIn(directory: string) {
-  return ifReadable(() => {
-    const { plan } = readBundle(directory);
-    return plan && addressFormsOf(plan);
-  });
 }
 
 /** `kp2pcm check FILES…`: the diagnostics, the number of directives per outcome, and those that need a look. */

@@ -1,7 +1,7 @@
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { similarWord } from '../../grammar/directives/index.ts';
 import { hasErrors } from '../../grammar/source/diagnostic.ts';
-import type { AddressForm } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
@@ -16,7 +16,7 @@ export interface TranslationRequest extends Session {
   /** Other names for the given files, by their path in the tree: for a comparison, where both sides should look the same. */
   readonly aliases?: ReadonlyMap<string, string>;
   /** See `TranslateOptions`. */
-  readonly former?: ReadonlyMap<string, AddressForm> | undefined;
+  readonly earlierPlan?: Plan | undefined;
 }
 
 interface TranslatedFiles extends Required<Translation> {
@@ -38,7 +38,7 @@ interface GivenInput {
 
 /** Opens the files that the arguments name, or reports why that is not possible. */
 export async function givenInput(request: TranslationRequest): Promise<GivenInput | CommandResult> {
-  const { words, options: wishes, onlyName, aliases, former, io, readOnce } = request;
+  const { words, options: wishes, onlyName, aliases, earlierPlan, io, readOnce } = request;
   const { cwd } = io;
   const inputs = resolveInputs({ words, cwd, nodes: wishes.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
@@ -61,7 +61,7 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
     input: {
       nodes: nodes.map((node) => ({ ...node, path: shownAs(node.path) })),
       files: diskFileTree({ root, directories, trees, given }),
-      options: { ...options, ...(former && { former }) },
+      options: { ...options, ...(earlierPlan && { earlierPlan }) },
     },
     root,
     configurations: [...files.values()].filter((path) => path !== undefined),

@@ -1,11 +1,11 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
-import { defaultClusterName } from '../mapping/cluster-settings/transport.ts';
 import { checkerFilePath, checkerUnit } from '../mapping/lvs/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
 import { isRootsOwn } from '../mapping/needed-scripts.ts';
 import { followingServices } from '../mapping/services/settled-services.ts';
+import { nameAfterNodes } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
@@ -149,7 +149,7 @@ function reportView(plan: Plan) {
     planId: plan.planId,
     sources: plan.sources.join(', '),
     clusterName: cluster.name,
-    isNamedByDefault: cluster.name === defaultClusterName,
+    isNamedByDefault: cluster.name === nameAfterNodes(plan.nodes),
     missingIncludes: [...groupedBy(fates.filter(isMissingInclude), ({ path }) => path)].map(
       ([path, places]) => ({ path, places: filesInWords(places) }),
     ),

@@ -33,6 +33,7 @@ import { settleFates } from './fates.ts';
 import { pacemakerFindings } from './findings.ts';
 import { neededScripts } from './needed-scripts.ts';
 import { scoresOf, stays } from './placement/scores.ts';
+import { chooseProfile } from './profile.ts';
 import type { RuleContext } from './rule.ts';
 import { rules } from './rules.ts';
 import { checkLinks, checkServices } from './services/companion-checks.ts';
@@ -91,7 +92,7 @@ export function buildPlan(
   const emptied = named.filter((group) => !groups.includes(group));
   if (groups.length === 0)
     return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [nothingHeld(cluster)] };
-  const found = nameChecks(cluster, groups, ids);
+  const found = nameChecks(cluster, groups, ids, chooseProfile(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
   const { checks, services } = settleServices(found, surroundings, manageServices ? ids : undefined);
@@ -141,6 +142,7 @@ function planOf(
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
     release: options.keepalived ?? defaultRelease,
+    agents: chooseProfile(options),
     nodes: planNodes(cluster, options),
     cluster: clusterSettings(made),
     instances,

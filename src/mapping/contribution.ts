@@ -41,7 +41,7 @@ export const memberPlaces = [
 /** Lists of the plan to which every rule may add. With resources come the files of the kp2pcm agents that they use. */
 type PlanLists = Omit<
   PlanBody,
-  'sources' | 'release' | 'nodes' | 'cluster' | 'instances' | 'offers' | 'scripts' | 'fates'
+  'sources' | 'release' | 'agents' | 'nodes' | 'cluster' | 'instances' | 'offers' | 'scripts' | 'fates'
 >;
 
 /** What a rule adds to the plan. */
@@ -219,7 +219,7 @@ export function nodesInWords(
 
 /** The purpose of each kp2pcm agent, for the report and the scripts. */
 const purposes: Readonly<Record<AgentName, string>> = {
-  IPaddr2: 'agent for addresses, which migrate without a gap',
+  vip: 'agent for VIPs that move without downtime, or have options that IPaddr2 lacks',
   address: 'the same agent, for addresses that IPaddr2 would not add as Keepalived does',
   addresses: 'the same agent, for many addresses at once',
   fifo: 'agent that creates the FIFOs for state changes',
@@ -227,7 +227,7 @@ const purposes: Readonly<Record<AgentName, string>> = {
   notify: 'agent that runs the notify scripts',
   'preempt-delay': 'agent for preempt_delay: marks a node that waits',
   'promote-secondaries': 'agent that sets the sysctl promote_secondaries',
-  route: 'agent that adds routes with all options',
+  'ip-route': 'agent that adds routes with all options',
   rule: 'agent that adds policy rules',
   track: 'agent that looks after scripts, links, files and processes',
   'track-file': 'the same agent, for tracked files',
@@ -236,7 +236,7 @@ const purposes: Readonly<Record<AgentName, string>> = {
 };
 
 /** The files that an agent needs, its own last. */
-export function agentFiles(name: AgentName): PlanFile[] {
+function agentFiles(name: AgentName): PlanFile[] {
   const behind = agentBehind(name);
   const own: PlanFile = {
     path: agentPath(name),
@@ -249,8 +249,11 @@ export function agentFiles(name: AgentName): PlanFile[] {
 
 /** The files of the kp2pcm agents that these resources use. */
 export function agentFilesFor(resources: readonly Resource[]): PlanFile[] {
-  return resources.flatMap((resource) => {
-    const name = resource.kind === 'primitive' && /^ocf:kp2pcm:(.+)$/.exec(resource.agent)?.[1];
-    return name ? agentFiles(name as AgentName) : [];
-  });
+  return resources.flatMap((resource) => (resource.kind === 'primitive' ? filesOfAgent(resource.agent) : []));
+}
+
+/** The files for an agent such as `ocf:kp2pcm:vip`. An agent of the distribution needs none. */
+export function filesOfAgent(agent: string): PlanFile[] {
+  const name = /^ocf:kp2pcm:(.+)$/.exec(agent)?.[1];
+  return name ? agentFiles(name as AgentName) : [];
 }

@@ -493,7 +493,7 @@ export function withPlanNames(
   const address = ipv4 ?? addresses[0];
   const link = resources
     .filter((resource) => resource.kind === 'primitive')
-    .find(({ agent, attributes }) => agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined);
+    .find(({ origin }) => origin.rule === 'track-interface');
   const names: Readonly<Record<string, string | undefined>> = {
     'vip-192.0.2.10': address?.resource,
     '192.0.2.10': ipv4?.address,

@@ -72,7 +72,7 @@ export interface PageFile {
 }
 
 /** The options of the command line that the page keeps, by their names there. */
-export type PageOptions = Omit<TranslateOptions, 'companion' | 'former'> & {
+export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> & {
   readonly bystander?: readonly string[];
 };
 

@@ -291,6 +291,7 @@ function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOp
         )}
         {select('quorum', 'Without quorum', 'by the number of nodes', quorumPolicies)}
         {select('lvs', 'Checks of virtual servers', 'keepalived', lvsKeepers.slice(1))}
+        {select('agents', 'Resource agents', 'standard', ['fast'])}
         {select('vmac', 'Virtual MAC address', 'drop', ['macvlan'])}
         <label>
           <input

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { Parameter } from '../companion/parameters.ts';
-import type { Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
+import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 
 const known = new WeakMap<PlanBody, ReturnType<typeof findContents>>();
 
@@ -9,6 +9,11 @@ export function contentsOf(plan: PlanBody): ReturnType<typeof findContents> {
   const contents = known.get(plan) ?? findContents(plan);
   known.set(plan, contents);
   return contents;
+}
+
+/** Plans of releases before 0.3.0 name no profile. */
+export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
+  return agents === 'standard' ? 'standard' : 'fast';
 }
 
 /** What runs for clients; all else runs for the cluster. */
@@ -96,12 +101,19 @@ export function attributesOf(
 export const addressForms = ['migrating', 'single', 'list'] as const;
 export type AddressForm = (typeof addressForms)[number];
 
+/** Only an agent of kp2pcm can hold several VIPs in one resource. */
+export function needsFastProfile(form: AddressForm): boolean {
+  return form !== 'single';
+}
+
 /** The agent of addresses that migrate, and of what a group starts in their way. */
-export const migratingAgent = 'ocf:kp2pcm:IPaddr2';
+export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
 
 const forms: Readonly<Record<string, AddressForm>> = {
   [migratingAgent]: 'migrating',
+  // The name of that agent in earlier plans.
+  'ocf:kp2pcm:IPaddr2': 'migrating',
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
@@ -110,10 +122,12 @@ const forms: Readonly<Record<string, AddressForm>> = {
 };
 
 /** The agents of kp2pcm whose metadata name the actions of a migration. */
-export const ableToMigrate = /^ocf:kp2pcm:(?:IPaddr2|address|addresses|vmac|route|rule)$/;
+export const ableToMigrate = /^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses|vmac|ip-route|route|rule)$/;
 
 /** By group, of those whose agents show it. */
-export function addressFormsOf({ resources }: Plan): ReadonlyMap<string, AddressForm> {
+export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
+  const { resources } = plan;
+  if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));
   const byId = new Map(
     resources.flatMap((resource) =>
       resource.kind === 'primitive' && forms[resource.agent] ? [[resource.id, forms[resource.agent]]] : [],

@@ -367,6 +367,13 @@ export interface Command {
   readonly from: readonly Place[];
 }
 
+/**
+ * `standard` uses the distribution's resource agents wherever one does the job. `fast` uses agents of kp2pcm for VIPs, routes
+ * and links, so that a planned move loses no packet.
+ */
+export const agentProfiles = ['standard', 'fast'] as const;
+export type AgentProfile = (typeof agentProfiles)[number];
+
 /** The whole migration as data. All generated files are made from it. */
 export interface Plan {
   readonly format: typeof planFormat;
@@ -376,6 +383,8 @@ export interface Plan {
   readonly sources: readonly string[];
   /** The release of Keepalived for which they were read. */
   readonly release?: Release;
+  /** Absent in plans of releases before 0.3.0, which count as `fast`. */
+  readonly agents?: AgentProfile;
   readonly nodes: readonly PlanNode[];
   readonly cluster: ClusterSettings;
   readonly instances: readonly PlanInstance[];

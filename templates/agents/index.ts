@@ -1,5 +1,5 @@
 import fifo from './fifo?raw';
-import ipAddr2 from './IPaddr2?raw';
+import ipRoute from './ip-route?raw';
 import mail from './mail?raw';
 import noAccept from './no-accept?raw';
 import notify from './notify?raw';
@@ -16,9 +16,9 @@ import watch from './parts/watch.py?raw';
 import words from './parts/words.sh?raw';
 import preemptDelay from './preempt-delay?raw';
 import promoteSecondaries from './promote-secondaries?raw';
-import route from './route?raw';
 import rule from './rule?raw';
 import track from './track?raw';
+import vip from './vip?raw';
 import vmac from './vmac?raw';
 
 /** What several agents have in common, by the name in their lines `. parts/NAME.sh`. */
@@ -55,16 +55,16 @@ export function agentBehind(name: AgentName): AgentName | undefined {
 
 /** The agents `ocf:kp2pcm:NAME` that a migration installs, and the alert `mail`; each becomes the content of a file of the plan. */
 export const agentText = {
-  IPaddr2: withParts(ipAddr2),
-  address: sameAs('IPaddr2'),
-  addresses: sameAs('IPaddr2'),
+  vip: withParts(vip),
+  address: sameAs('vip'),
+  addresses: sameAs('vip'),
   fifo: withParts(fifo),
   mail: withParts(mail),
   'no-accept': withParts(noAccept),
   notify: withParts(notify),
   'preempt-delay': withParts(preemptDelay),
   'promote-secondaries': withParts(promoteSecondaries),
-  route: withParts(route),
+  'ip-route': withParts(ipRoute),
   rule: withParts(rule),
   track: withParts(track),
   'track-file': sameAs('track'),

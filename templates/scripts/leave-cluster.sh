@@ -146,7 +146,7 @@ set_maintenance() {
 
 # The agents remember what they have added, and would add it again.
 node_give_up_addresses() {
-  rm -f /run/resource-agents/{IPaddr2,address,addresses}-*.state
+  rm -f /run/resource-agents/{vip,IPaddr2,address,addresses}-*.state
 }
 
 # A node with the plan that is not in the cluster would take the addresses when it starts alone, or has taken them. The

@@ -30,7 +30,7 @@ def say(element, text):
 
 def held(resource):
     """The addresses that a resource has."""
-    if resource.get("type") not in ("IPaddr2", "address", "addresses"):
+    if resource.get("type") not in ("IPaddr2", "vip", "address", "addresses"):
         return set()
     values = [pair.get("value") for pair in resource.iter("nvpair") if pair.get("name") in ("ip", "addresses")]
     return {word.split("/")[0] for value in values for word in value.split()}

@@ -110,7 +110,7 @@ note_addresses() {
   local -A uses=()
   for resource in "${planned_ids[@]}"; do
     group=${plan["group $resource"]:-}
-    if [[ -z $group || ${plan["agent $resource"]:-} != *:@(IPaddr2|address|addresses) ]]; then continue; fi
+    if [[ -z $group || ${plan["agent $resource"]:-} != *:@(IPaddr2|vip|address|addresses) ]]; then continue; fi
     read -ra list <<<"${parameter_of["$resource addresses"]:-${parameter_of["$resource ip"]}}"
     if [[ ${list[*]} == */* ]]; then note_list "$resource" "${list[@]}"; else resources+=("$resource"); fi
   done

@@ -72,8 +72,8 @@ const addressesOf = (plan: Plan): Primitive[] =>
 function callAll(host: RoutingHost, action: string, resources: readonly Primitive[]) {
   return Object.fromEntries(
     resources.map(({ id, agent, attributes }) => {
-      expect(agent).toBe('ocf:kp2pcm:IPaddr2');
-      return [id, host.call('IPaddr2', action, id, attributes).status];
+      expect(agent).toBe('ocf:kp2pcm:vip');
+      return [id, host.call('vip', action, id, attributes).status];
     }),
   );
 }
@@ -81,7 +81,7 @@ function callAll(host: RoutingHost, action: string, resources: readonly Primitiv
 const allAnswer = (resources: readonly Primitive[], status: number) =>
   Object.fromEntries(resources.map(({ id }) => [id, status]));
 
-describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:IPaddr2 next to Keepalived', () => {
+describe.skipIf(!isPossible || !requireTool('keepalived'))('ocf:kp2pcm:vip next to Keepalived', () => {
   it('adds what Keepalived adds, of every option, and takes it away again', async () => {
     const configuration = configurationOf(
       [...entries, ...refused.slice(0, 1)],

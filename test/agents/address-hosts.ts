@@ -33,7 +33,7 @@ export const settings = { ip: '198.51.100.10', cidr_netmask: '24', nic: 'eth0', 
 /** @param parameters or a list of addresses */
 export function call(host: RoutingHost, action: string, parameters: Parameters | string) {
   const own = typeof parameters === 'string' ? { ip: parameters, nic: 'eth0', nodad: 'true' } : parameters;
-  return host.call('IPaddr2', action, 'ip-VI_1', own);
+  return host.call('vip', action, 'ip-VI_1', own);
 }
 
 /** Those that the tests add, with their prefix lengths. */

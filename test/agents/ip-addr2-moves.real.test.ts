@@ -42,7 +42,7 @@ const macOf = (host: RoutingHost) =>
 
 /** The process that announces, which may be none. */
 function announcerOf(host: RoutingHost) {
-  const pidFile = join(host.folder, 'state/IPaddr2-ip-VI_1.pid');
+  const pidFile = join(host.folder, 'state/vip-ip-VI_1.pid');
   if (!existsSync(pidFile)) return undefined;
   const process = `/proc/${readFileSync(pidFile, 'utf8').trim()}`;
   // After its end it stays listed until the init process has reaped it.
@@ -50,7 +50,7 @@ function announcerOf(host: RoutingHost) {
   return { process, runs };
 }
 
-describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:IPaddr2', () => {
+describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:vip', () => {
   it.each([
     { ip: '192.0.2.10', cidr_netmask: '32', nic: 'eth0', scope: 'link', arp_count: '2' },
     { ip: '192.0.2.10/24%eth0:web', arp_count: '2' },
@@ -85,7 +85,7 @@ describe.skipIf(!isPossible)('the announcement of ocf:kp2pcm:IPaddr2', () => {
   );
 });
 
-describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
+describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
   const list = { ip: '192.0.2.10/24 2001:db8:9::1/64%eth1', nic: 'eth0', nodad: 'true' };
 
   it('announces the addresses on the new node, and once more at its first monitor, when the old one is silent', async () => {
@@ -93,7 +93,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     const before = addresses(host);
     const { known, mislead } = await neighbourOf(host, '192.0.2.10');
     const parameters = { ...list, arp_count: '2' };
-    const mark = join(host.folder, 'state/IPaddr2-ip-VI_1.state-migrated');
+    const mark = join(host.folder, 'state/vip-ip-VI_1.state-migrated');
     expect(call(host, 'migrate_from', parameters)).toMatchObject({ status: success, log: '' });
     // At once: the next action is the old node's stop.
     expect(known()).toContain(macOf(host));
@@ -123,7 +123,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:IPaddr2', () => {
     // Without the wait it would have ended long before.
     expect(host.run(['sleep', '0.7']).status).toBe(success);
     expect(known()).toContain(wrongMac);
-    host.call('route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
+    host.call('ip-route', 'migrate_from', 'last', { destination: '203.0.113.0/24', options: 'dev eth0' });
     await expect.poll(known).toContain(macOf(host));
   });
 
@@ -171,7 +171,7 @@ sed -E '/^address (${refused}) /{ s/.*/RTNETLINK answers: Operation not permitte
 d; }' | ${real} "$@"
 `;
     writeFileSync(join(bin, 'ip'), text, { mode: 0o755 });
-    return host.call('IPaddr2', 'stop', 'ip-VI_1', parameters, { PATH: `${bin}:${process.env['PATH']}` });
+    return host.call('vip', 'stop', 'ip-VI_1', parameters, { PATH: `${bin}:${process.env['PATH']}` });
   }
 
   it.each([

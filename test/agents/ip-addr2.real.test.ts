@@ -22,7 +22,7 @@ const notRunning = 7;
 
 afterEach(closeHosts);
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:IPaddr2 with a list', () => {
+describe.skipIf(!isPossible)('ocf:kp2pcm:vip with a list', () => {
   it('has two hundred addresses of both families, and none after its stop', async () => {
     const host = await openHost();
     const before = addresses(host);
@@ -143,7 +143,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:IPaddr2 with a list', () => {
   });
 });
 
-describe.skipIf(!isPossible)('ocf:kp2pcm:IPaddr2 with options', () => {
+describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
   it.each([
     [settings, '198.51.100.10/24'],
     [{ ...settings, broadcast: '198.51.100.255' }, '198.51.100.10/24 scope link'],
@@ -301,9 +301,9 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:IPaddr2 with options', () => {
 
 describe.skipIf(!isPossible)('the names that clusters of earlier plans have for it', () => {
   const names: [AgentName, Parameters, held: string[]][] = [
-    ['IPaddr2', settings, ['198.51.100.10/24']],
+    ['vip', settings, ['198.51.100.10/24']],
     [
-      'IPaddr2',
+      'vip',
       { ip: '198.51.100.1/24 2001:db8:9::1/64', nic: 'eth0', nodad: '1' },
       ['198.51.100.1/24', '2001:db8:9::1/64'],
     ],

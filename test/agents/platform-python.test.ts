@@ -22,8 +22,8 @@ it('addresses start on a node without python3, by the Python of its own tools', 
 esac`,
     );
     program('platform-python', 'exit 0');
-    const agent = agentText.IPaddr2.replace('/usr/libexec/platform-python', `${folder}/platform-python`);
-    writeFileSync(join(folder, 'IPaddr2'), agent);
+    const agent = agentText.vip.replace('/usr/libexec/platform-python', `${folder}/platform-python`);
+    writeFileSync(join(folder, 'vip'), agent);
     writeFileSync(join(folder, 'addresses'), agentText.addresses);
     const { status, stderr } = spawnSync('/bin/sh', [join(folder, 'addresses'), 'start'], {
       encoding: 'utf8',

@@ -100,10 +100,10 @@ it.skipIf(!isPossible || !requireTool('keepalived'))(
   async () => {
     const host = await openHost();
     const before = host.routing();
-    const routes = routesOf(planOf('migrating'), 'ocf:kp2pcm:route');
+    const routes = routesOf(planOf('migrating'), 'ocf:kp2pcm:ip-route');
     expect(routes).toHaveLength(3);
     for (const { id, attributes } of routes)
-      expect(host.call('route', 'start', id, attributes)).toMatchObject({ status: 0, log: '' });
+      expect(host.call('ip-route', 'start', id, attributes)).toMatchObject({ status: 0, log: '' });
     const held = host.routing();
     expect(held).toHaveLength(before.length + 3);
     await host.startDaemon(configuration);

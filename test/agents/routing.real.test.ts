@@ -39,14 +39,14 @@ function readEntries(routes: readonly string[], rules: readonly string[]) {
 
 /** One of the kp2pcm agents with what it takes for an entry. */
 interface Resource {
-  readonly agent: 'route' | 'rule';
+  readonly agent: 'ip-route' | 'rule';
   readonly id: string;
   readonly entry: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
 const routeResource = (route: Route, index: number): Resource => ({
-  agent: 'route',
+  agent: 'ip-route',
   id: `route-${index}`,
   entry: route.from.directive.words.map(({ value }) => value).join(' '),
   parameters: routeParameters(route),
@@ -78,9 +78,9 @@ const oneRoute = {
 };
 const oneRule = { rule: 'from 192.0.2.7 priority 50 table 100' };
 
-describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', () => {
+describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule', () => {
   it.each([
-    ['route', oneRoute, 'route del 198.51.100.0/24', 'route add 198.51.100.0/24 via 192.0.2.9'],
+    ['ip-route', oneRoute, 'route del 198.51.100.0/24', 'route add 198.51.100.0/24 via 192.0.2.9'],
     [
       'rule',
       oneRule,
@@ -106,7 +106,7 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
   );
 
   it.each([
-    ['route', oneRoute],
+    ['ip-route', oneRoute],
     ['rule', oneRule],
   ] as const)(
     '%s takes what Keepalived has left as it is, without a moment of absence',
@@ -128,23 +128,23 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
   it('take no static route of IPv6 for their own', () => {
     const alike = { destination: '2001:db8:77::/48', family: 'ipv6', options: 'dev eth0 proto 18' };
     host.ip(['route add 2001:db8:77::/48 dev eth0 proto static']);
-    expect(host.call('route', 'start', 'alike', alike).status).toBe(failed);
-    expect(host.call('route', 'stop', 'alike', alike).status).toBe(success);
+    expect(host.call('ip-route', 'start', 'alike', alike).status).toBe(failed);
+    expect(host.call('ip-route', 'stop', 'alike', alike).status).toBe(success);
     host.ip(['route del 2001:db8:77::/48 dev eth0 proto static']);
   });
 
   it('end no migration with a route that the kernel refuses', () => {
     const refused = { ...oneRoute, options: 'dev missing0' };
-    expect(host.call('route', 'start', 'refused', refused).status).toBe(failed);
-    expect(host.call('route', 'migrate_from', 'refused', refused).status).toBe(success);
-    expect(host.call('route', 'stop', 'refused', refused).status).toBe(success);
+    expect(host.call('ip-route', 'start', 'refused', refused).status).toBe(failed);
+    expect(host.call('ip-route', 'migrate_from', 'refused', refused).status).toBe(success);
+    expect(host.call('ip-route', 'stop', 'refused', refused).status).toBe(success);
   });
 
   it.each([
-    ['route', { ...oneRoute, destination: '' }],
-    ['route', { ...oneRoute, family: 'inet' }],
-    ['route', { ...oneRoute, placement: 'replace' }],
-    ['route', { ...oneRoute, options: "via 'x" }],
+    ['ip-route', { ...oneRoute, destination: '' }],
+    ['ip-route', { ...oneRoute, family: 'inet' }],
+    ['ip-route', { ...oneRoute, placement: 'replace' }],
+    ['ip-route', { ...oneRoute, options: "via 'x" }],
     ['rule', { ...oneRule, family: '4' }],
     ['rule', { rule: '' }],
     ['rule', { rule: "from 'x" }],
@@ -162,14 +162,14 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
     const words = [...hostileTexts, ''];
     const options = joinArguments(words);
     const path = { PATH: `${host.folder}:${process.env['PATH']}` };
-    const start = (agent: 'route' | 'rule', parameters: Record<string, string>) => {
+    const start = (agent: 'ip-route' | 'rule', parameters: Record<string, string>) => {
       host.call(agent, 'start', 'hostile', parameters, path);
       const seen = readFileSync(join(host.folder, 'words'), 'utf8').split('\0');
       rmSync(join(host.folder, 'words'));
       return seen;
     };
     for (const text of hostileTexts.filter((text) => text !== '')) {
-      const seen = start('route', { destination: '192.0.2.0/24', table: text, type: text, options });
+      const seen = start('ip-route', { destination: '192.0.2.0/24', table: text, type: text, options });
       expect(seen.join('\0')).toContain(
         ['-4', 'route', 'prepend', text, '192.0.2.0/24', 'table', text, ...words, ''].join('\0'),
       );
@@ -180,10 +180,10 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:route and ocf:kp2pcm:rule', 
     expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
   });
 
-  it.each(['ocf-tester'].filter((tool) => requireTool(tool)).flatMap(() => ['route', 'rule'] as const))(
+  it.each(['ocf-tester'].filter((tool) => requireTool(tool)).flatMap(() => ['ip-route', 'rule'] as const))(
     '%s passes ocf-tester',
     (agent) => {
-      const parameters = Object.entries(agent === 'route' ? oneRoute : oneRule);
+      const parameters = Object.entries(agent === 'ip-route' ? oneRoute : oneRule);
       const options = parameters.flatMap(([key, value]) => ['-o', `${key}=${value}`]);
       const { output } = host.run(['ocf-tester', '-n', 'kp2pcm_test', ...options, agentFile(agent)]);
       expect(output).toMatch(/passed all tests/);

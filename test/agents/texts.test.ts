@@ -26,7 +26,7 @@ describe.each(Object.keys(agentText) as (keyof typeof agentText)[])('the agent %
     // One text has three names, and the list has a parameter of its own in clusters of earlier releases.
     const isList = name === 'addresses';
     const known =
-      isList || name === 'address' || name === 'IPaddr2'
+      isList || name === 'address' || name === 'vip'
         ? own.filter((each) => (each === 'addresses') === isList)
         : own;
     expect(described).toEqual(expect.arrayContaining(known));

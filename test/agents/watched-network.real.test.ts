@@ -47,15 +47,15 @@ function startAddresses(
 <cluster_options maintenance-mode="${left === 'in maintenance'}"/>
 <node name="lb1" online="true" maintenance="false"/>
 <group id="VI_1">
-<resource id="ip-VI_1" resource_agent="ocf:kp2pcm:IPaddr2" managed="${left !== 'unmanaged'}"><node name="lb1"/></resource>
-<resource id="way-out" resource_agent="ocf:kp2pcm:route" managed="true"><node name="lb1"/></resource>
+<resource id="ip-VI_1" resource_agent="ocf:kp2pcm:vip" managed="${left !== 'unmanaged'}"><node name="lb1"/></resource>
+<resource id="way-out" resource_agent="ocf:kp2pcm:ip-route" managed="true"><node name="lb1"/></resource>
 </group>
 </pacemaker-result>`;
   writeFileSync(join(host.folder, 'crm_mon'), `#!/bin/sh\ncat <<'END'\n${said}\nEND\n`, { mode: 0o755 });
   const check = `#!/bin/sh
 [ "$*" = '--force-check --resource way-out' ] || exit
 OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destination=${route.destination} \\
-  OCF_RESKEY_options='${route.options}' exec ${agentFile('route')} monitor\n`;
+  OCF_RESKEY_options='${route.options}' exec ${agentFile('ip-route')} monitor\n`;
   writeFileSync(join(host.folder, 'crm_resource'), check, { mode: 0o755 });
   const variables = {
     PATH: `${host.folder}:${process.env['PATH']}`,
@@ -63,7 +63,7 @@ OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destinat
   };
   const call = (action: string, more = {}) => {
     const parameters = { ip: list, nic: 'eth0', nodad: 'true', ...more };
-    return host.call('IPaddr2', action, 'ip-VI_1', parameters, variables).status;
+    return host.call('vip', action, 'ip-VI_1', parameters, variables).status;
   };
   expect(call('start')).toBe(0);
   return () => call('monitor', { CRM_meta_interval: '30000' });
@@ -98,7 +98,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
       const host = await openHost();
       const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
       startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
-      expect(host.call('route', 'start', 'way-out', route).status).toBe(0);
+      expect(host.call('ip-route', 'start', 'way-out', route).status).toBe(0);
       await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
       for (const deleted of [
         ['address del 198.51.100.7/24 dev eth0'],
@@ -131,7 +131,7 @@ describe.skipIf(!isPossible || !requireTool('python3'))(
 
     it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
       const host = await openHost();
-      const state = join(host.folder, 'state/IPaddr2-ip-VI_1.state');
+      const state = join(host.folder, 'state/vip-ip-VI_1.state');
       const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/alive)")" ]; do sleep 0.05; done`;
       for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
         startAddresses(host, '198.51.100.1/24');

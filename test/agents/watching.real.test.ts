@@ -114,7 +114,7 @@ async function askedFor(beliefs: Beliefs): Promise<string[]> {
   const cluster = `<pacemaker-result><summary><current_dc present="true" name="lb2"/>
 <cluster_options maintenance-mode="${maintenance === 'cluster'}"/></summary>
 <nodes><node name="lb1" online="true" maintenance="${maintenance === 'node'}"/><node name="lb2" online="true" maintenance="false"/></nodes>
-<resources><group id="g"><resource id="vip" resource_agent="ocf:kp2pcm:IPaddr2" managed="${isManaged}">
+<resources><group id="g"><resource id="vip" resource_agent="ocf:kp2pcm:vip" managed="${isManaged}">
 ${isOn && `<node name="${isOn}" id="1"/>`}</resource></group></resources>
 <node_attributes><node name="lb1">${attribute && `<attribute name="kp_a" value="${attribute}"/>`}</node></node_attributes></pacemaker-result>`;
   writeFileSync(file('cluster.new'), cluster);
@@ -132,7 +132,7 @@ ${isOn && `<node name="${isOn}" id="1"/>`}</resource></group></resources>
 }
 
 describe.skipIf(!requireTool('python3'))('what Pacemaker believes of a node', () => {
-  const state = () => join(stage.stateFolder, 'IPaddr2-vip.state');
+  const state = () => join(stage.stateFolder, 'vip-vip.state');
   const refresh = 'crm_resource --refresh --resource vip --node lb1';
 
   beforeEach(async () => {

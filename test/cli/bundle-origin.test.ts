@@ -193,7 +193,7 @@ describe('the resources of addresses in a bundle', () => {
   };
 
   test('keep their form, whatever the number of addresses becomes', async () => {
-    expect(await resources('new', many(1))).toEqual(['ip-VI_1']);
+    expect(await resources('new', many(1), '--agents', 'fast')).toEqual(['ip-VI_1']);
     expect(await resources('new', many(9))).toEqual(['ip-VI_1']);
     expect(await resources('few', many(2), '--addresses', 'single')).toHaveLength(2);
     expect(await resources('few', many(9))).toHaveLength(9);

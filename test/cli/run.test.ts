@@ -129,9 +129,9 @@ describe('the spelling of one version of pcs', () => {
   test('is asked for by --pcs, in the script and in the plan', async () => {
     write(pair);
     const plan = await kp2pcm(['--pcs', '0.12', '--emit', 'plan', 'lb1.conf', 'lb2.conf']);
-    expect(plan.stdout).toContain('"kp_interface_eth0 eq 1"');
+    expect(plan.stdout).toContain('"ethmonitor_eth0 eq 0"');
     const script = await kp2pcm(['--pcs', '0.12', 'lb1.conf', 'lb2.conf']);
-    expect(script.stdout).toContain("'kp_interface_eth0 eq 1'");
+    expect(script.stdout).toContain("'ethmonitor_eth0 eq 0'");
   });
 
   test('is looked for by --check and diff only if it is asked for again', async () => {

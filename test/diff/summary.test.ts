@@ -157,7 +157,7 @@ describe('the sentences about a change', () => {
 
   test('an option can change the cluster, too', () => {
     expect(told({ lb1, lb2 }, { clusterName: 'web' })).toContain(
-      'The cluster is now called web; it was keepalived.',
+      'The cluster is now called web; it was lb1-lb2.',
     );
   });
 

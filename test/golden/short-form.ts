@@ -15,11 +15,11 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs property set stonith-enabled=false no-quorum-policy=ignore$/, ''],
   // The attribute of a link is also in the rule for checks that have not reported.
   [
-    /^pcs resource create interface-(\S+) ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s timeout=20s clone$/,
+    /^pcs resource create interface-(\S+) (?:ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s|ocf:heartbeat:ethmonitor interface=\1 name=ethmonitor_\S+ link_status_only=true repeat_count=1 op monitor interval=3s) timeout=20s clone$/,
     '',
   ],
   [
-    /^pcs constraint location \S+ rule id=\S+ constraint-id=\S+ score=-INFINITY kp_interface_\S+ eq 1(?: and #uname eq \S+)?$/,
+    /^pcs constraint location \S+ rule id=\S+ constraint-id=\S+ score=-INFINITY (?:kp_interface_\S+ eq 1|ethmonitor_\S+ eq 0)(?: and #uname eq \S+)?$/,
     '',
   ],
   [/ or not_defined /g, ' '],
@@ -28,7 +28,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/ clone$/, ''],
   [/^pcs resource meta \S+ resource-stickiness=0 migration-threshold=3 failure-timeout=60s$/, ''],
   [/ migration-threshold=3 failure-timeout=60s$/, ''],
-  [/ ocf:kp2pcm:IPaddr2 (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
+  [/ ocf:kp2pcm:vip (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
   [/ op monitor interval=(?:10|30)s timeout=20s$/, ''],
   [/^(pcs constraint .*) id=\S+( constraint-id=\S+)?/, '$1'],
   // What pcs has no words for, or is too slow for.

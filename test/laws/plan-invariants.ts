@@ -51,7 +51,7 @@ function expectAddresses({ instances, nodes, resources }: Plan): void {
     for (const { address, resource, byInterface } of other ? [heldAddress, other] : []) {
       expect(byInterface, address).toBe(true);
       expect(resources.find(({ id }) => id === resource)).toMatchObject({
-        agent: expect.stringMatching(/^ocf:kp2pcm:(?:IPaddr2|address)$/),
+        agent: expect.stringMatching(/^ocf:(?:heartbeat:IPaddr2|kp2pcm:(?:vip|address))$/),
       });
     }
   }

@@ -37,7 +37,7 @@ describe('the addresses of an instance', () => {
     expect(addressesOf(plan)).toMatchObject([
       {
         id: 'ip-VI_1',
-        agent: 'ocf:kp2pcm:IPaddr2',
+        agent: 'ocf:kp2pcm:vip',
         ip: ['10.0.0.5/24%eth0:web', ...many.map((each) => `${each}%eth0`), '10.9.0.1/16%eth1'].join(' '),
       },
     ]);
@@ -71,10 +71,10 @@ describe('the addresses of an instance', () => {
     for (const [index, [entry, [fate, own, left]]] of Object.entries(entries).entries()) {
       const fates = plan.fates.filter(({ path }) => path.includes(`/${entry.split(' ')[0]}`));
       expect([entry, ...fates.map((found) => found.fate)]).toEqual([entry, fate, fate]);
-      expect(others[index]).toMatchObject({ agent: 'ocf:kp2pcm:IPaddr2', attributes: own });
+      expect(others[index]).toMatchObject({ agent: 'ocf:kp2pcm:vip', attributes: own });
       if (left !== undefined) expect(others[index]?.attributes).not.toHaveProperty(left);
     }
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'IPaddr2']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
   });
 
   it('share one for each way of announcing them', () => {
@@ -99,7 +99,7 @@ describe('what migrates', () => {
       vrrpPair({ lines: [...excluded('fd00::1/64', '10.0.0.3/24 scope link'), ...routes] }),
     );
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
-      agent: 'ocf:kp2pcm:route',
+      agent: 'ocf:kp2pcm:ip-route',
     });
     expect(membersIn(plan)).toEqual([['ip-VI_1', 'vip-10.0.0.3', 'route-10.1.0.0-16']]);
     expect(migrating(plan)).toEqual(membersIn(plan).flat());

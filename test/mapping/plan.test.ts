@@ -152,7 +152,7 @@ describe('weights', () => {
       },
       operations: [{ name: 'monitor', options: { interval: '30s', timeout: '20s' } }],
     });
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'IPaddr2']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
   });
 
   it.each([

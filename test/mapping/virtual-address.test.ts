@@ -79,7 +79,7 @@ describe('addresses', () => {
     );
 
   it.each<[AddressForm, shared: string[], agents: string[], fate: string]>([
-    ['migrating', ['ip-VI_10', 'ip-VI_20'], Array.from({ length: 7 }, () => 'kp2pcm:IPaddr2'), 'exact'],
+    ['migrating', ['ip-VI_10', 'ip-VI_20'], Array.from({ length: 7 }, () => 'kp2pcm:vip'), 'exact'],
     [
       'single',
       ['vip-10.0.0.8', 'vip-fd00-1'],
@@ -147,14 +147,14 @@ describe('addresses', () => {
     expect(held(plan)).toEqual([['VI_10', 'vip-10.0.0.7', 'lo', true]]);
     expect(plan?.resources.find(({ id }) => id === 'VI_10')).toMatchObject({ members: ['vip-10.0.0.7'] });
     expect(plan?.resources.find(({ id }) => id === 'vip-10.0.0.7')).toMatchObject({
-      agent: 'ocf:kp2pcm:IPaddr2',
+      agent: 'ocf:kp2pcm:vip',
       attributes: { nic: 'lo', scope: 'host' },
     });
   });
 
   it.each([
-    ['drop', 'migrating', 'IPaddr2', 'manual', undefined],
-    ['macvlan', 'migrating', 'IPaddr2', 'exact', 'vrrp.20'],
+    ['drop', 'migrating', 'vip', 'manual', undefined],
+    ['macvlan', 'migrating', 'vip', 'exact', 'vrrp.20'],
     ['drop', 'single', 'address', 'manual', undefined],
     ['macvlan', 'single', 'address', 'equivalent', 'vrrp.20'],
   ] as const)(
@@ -219,7 +219,7 @@ describe('addresses', () => {
       for (const [name, value] of Object.entries(own))
         if (value === undefined) expect(found.attributes).not.toHaveProperty(name);
     }
-    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'IPaddr2', 'address']);
+    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip', 'address']);
     const refused = diagnostics.filter(({ code }) => code === 'KP364').map(({ summary }) => summary);
     expect(refused).toEqual([
       'no node has 10.0.0.5: the kernel refuses it with autojoin',

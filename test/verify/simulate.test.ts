@@ -41,12 +41,12 @@ test('each event has what both do, in which time, and why', () => {
       [
         "lb2 fails",
         "moves the addresses to lb1 within 3.6 s: lb1 has 150 − 60 = 90, lb2 is off",
-        "moves the addresses to lb1 in about 3.1 s: lb1 has 1150 − 60 = 1090, lb2 is off",
+        "moves the addresses to lb1 in about 4 s: lb1 has 1150 − 60 = 1090, lb2 is off",
       ],
       [
         "eth0 of lb1 goes down",
         "stops the addresses at once: lb1 is in FAULT, lb2 is off",
-        "stops the addresses in about 0.5 s: lb1 cannot run them, lb2 is off",
+        "stops the addresses in about 3.5 s: lb1 cannot run them, lb2 is off",
       ],
       [
         "lb2 returns",

@@ -22,7 +22,7 @@ export function withMigration(
     const behind = members.find((member) => !canMigrate(member));
     const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
     // Clients that come before the routes get no answer.
-    const last = migrating.findLast(({ agent }) => /:(?:route|rule)$/.test(agent));
+    const last = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
     for (const member of migrating) {
       const waits = last && member.agent === migratingAgent;
       const attributes = { ...member.attributes, ...(waits && { arp_after: last.id }) };

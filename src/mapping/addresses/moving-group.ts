@@ -17,13 +17,16 @@ import type { NotifyScript, VirtualAddress, VrrpInstance } from '../../keepalive
 import { addressKey, isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
+import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
+import { chooseAddressForms, chooseProfile } from '../profile.ts';
 
 /** A failover group with addresses, or with scripts, routes or rules of its active node, and the ids of its elements in Pacemaker. */
 export interface MovingGroup {
   /** Id of the Pacemaker group. */
   readonly id: string;
   readonly source: FailoverGroup;
+  readonly profile: AgentProfile;
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
   /** Addresses that another group has on the same interface, or that cannot be distinguished from such a one. */
@@ -81,7 +84,7 @@ type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 export function nameGroups(
   cluster: FailoverCluster,
   ids: ElementIds,
-  { vmac: keeping, addresses: wanted, former }: TranslateOptions,
+  options: TranslateOptions,
 ): MovingGroup[] {
   const holding = cluster.groups.filter(
     (group) => group.instances.some(({ addresses }) => addresses.length > 0) || acts(group),
@@ -97,7 +100,7 @@ export function nameGroups(
     const nodes = nodesOf(cluster, source);
     const vmacs: MovingVmac[] = [];
     const addresses = source.instances.flatMap((instance) => {
-      const kept = keeping === 'macvlan' ? keptVmac(instance, made, nodes) : undefined;
+      const kept = options.vmac === 'macvlan' ? keptVmac(instance, made, nodes) : undefined;
       const own = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
         const interfaces = interfacesOf(instance.members, address, nodes, kept);
         const leaves = leftInterface(instance, address, made, kept);
@@ -121,9 +124,11 @@ export function nameGroups(
     });
     return { id, source, addresses, heldElsewhere, nodes, vmacs };
   });
+  const formOf = chooseAddressForms(options);
   return groups.map((group) => ({
     ...group,
-    form: wanted ?? former?.get(group.id) ?? 'migrating',
+    profile: chooseProfile(options),
+    form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
       byInterface: isByInterface(moving, onSeveral.has(addressKey(moving.address.first.address))),

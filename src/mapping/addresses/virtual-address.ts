@@ -4,14 +4,14 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.ts';
-import { type AddressForm, listAgent, migratingAgent } from '../../plan/contents.ts';
+import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
+import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import {
-  agentFiles,
   type Contribution,
   fatesOf,
+  filesOfAgent,
   leftToDo,
   originOf,
   placesOf,
@@ -21,66 +21,9 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import { scoresOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
+import { agentOfAddress, refusedOption } from './address-agent.ts';
 import { announcementAttributes } from './announcement.ts';
 import type { MovingAddress, MovingGroup } from './moving-group.ts';
-
-/**
- * The agent for an address of the entry, with the parameters that only the kp2pcm agent has, and the reason for that agent.
- *
- * That of the distribution adds an IPv6 address with the kernel's duplicate address detection, which takes seconds and fails where an isolated
- * host still has the address; its parameter nodad came with resource-agents 4.12.
- *
- * @param byInterface whether the same address is on another interface too
- */
-export function agentOfAddress(address: VirtualAddress, byInterface: boolean, form: AddressForm) {
-  const { peer, scope } = address;
-  const isIpv6 = address.address.family === 'ipv6';
-  const refused = refusedOption(address);
-  const flags = ['home', 'mngtmpaddr', 'autojoin']
-    .filter((flag) => address.unusual.includes(flag) && flag !== refused)
-    .filter((flag) => flag === 'autojoin' || isIpv6);
-  const kept = [
-    ...(peer ? [`peer ${peer.text}`] : []),
-    ...(scope === undefined ? [] : [`scope ${scope}`]),
-    ...flags,
-  ];
-  const isMigrating = form === 'migrating';
-  if (!isMigrating && kept.length === 0 && !isIpv6 && !byInterface)
-    return { agent: 'ocf:heartbeat:IPaddr2', attributes: {} };
-  const skipsDetection = isIpv6 && !address.unusual.includes('-nodad');
-  return {
-    agent: isMigrating ? migratingAgent : 'ocf:kp2pcm:address',
-    attributes: {
-      // Compared with what ip shows.
-      ...(peer && { peer: formatIpAddress(peer.family, peer.value) }),
-      ...(scope !== undefined && { scope }),
-      ...Object.fromEntries(flags.map((flag) => [flag, 'true'])),
-      ...(skipsDetection && { nodad: 'true' }),
-      // Otherwise that agent never prefers a single one.
-      ...(isMigrating && isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' }),
-    },
-    ...(!isMigrating && { reason: whyOurs(kept, isIpv6) }),
-  };
-}
-
-/** Up to 0.2.0 most addresses had the distribution's agent. */
-function whyOurs(kept: readonly string[], isIpv6: boolean): string {
-  if (kept.length > 0)
-    return `ocf:kp2pcm:address adds it with ${kept.join(', ')}, which IPaddr2 does not support.`;
-  return isIpv6
-    ? 'ocf:kp2pcm:address runs it, as all IPv6 addresses.'
-    : 'ocf:kp2pcm:address runs it, since it checks that interface only.';
-}
-
-/**
- * The option with which the kernel refuses the address (Linux 6.18 and Keepalived 2.2.7, which continues without the
- * address).
- */
-function refusedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
-  if (unusual.includes('autojoin') && !isMulticast(address, 'any')) return 'autojoin';
-  if (unusual.includes('mngtmpaddr') && address.family === 'ipv6' && prefixLength !== 64) return 'mngtmpaddr';
-  return undefined;
-}
 
 /** The sentences about options that need no parameter: nothing is lost without one. */
 function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
@@ -318,7 +261,7 @@ const name = 'virtual-address';
 export const virtualAddress: Rule = {
   name,
   sentence:
-    'the virtual addresses of an instance become an ocf:kp2pcm:IPaddr2 resource, which migrates without a gap; one with options of its own has a resource of its own. With --addresses single they become ocf:heartbeat:IPaddr2 resources, where that agent suffices',
+    'a VIP becomes an ocf:heartbeat:IPaddr2 resource, or an ocf:kp2pcm:vip if it has an option that IPaddr2 lacks; in the fast profile the VIPs of an instance share an ocf:kp2pcm:vip resource, which moves without downtime',
   apply: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
       [...groupedBy(group.addresses, ({ id }) => id).values()].map((own) =>
@@ -334,7 +277,7 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const { first, entries } = moving.address;
   const nic = sharedNic(moving);
   const label = labelOf(moving);
-  const { agent, attributes, reason: whyAgent } = agentOfAddress(first, moving.byInterface, group.form);
+  const { agent, attributes, reason: whyAgent } = agentOfAddress(first, moving.byInterface, group);
   const losses = lossesOf(moving);
   const from = entries.map(({ configured }) => configured.from);
   const fidelityWith = (all: readonly AddressLoss[]) =>
@@ -416,8 +359,8 @@ function attributesOf(
 }
 
 /** The agent and its parameters, for a command that is typed. */
-function agentInWords(address: VirtualAddress, nic: string, form: AddressForm): string {
-  const { agent, attributes } = agentOfAddress(address, true, form);
+function agentInWords(address: VirtualAddress, nic: string, group: MovingGroup): string {
+  const { agent, attributes } = agentOfAddress(address, true, group);
   const { text } = address.address;
   const all = { ip: text, cidr_netmask: String(address.prefixLength), nic, ...attributes };
   return [agent, ...Object.entries(all).map(([name, value]) => `${name}=${value}`)].join(' ');
@@ -463,12 +406,12 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
     const scores = scoresOf(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;
-    const instruction = `Create it after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group.form)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then no node has it on ${otherInterface}.`;
+    const instruction = `Create it after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then no node has it on ${otherInterface}.`;
     const because = `The group ${holder} has it too, partly on the same interfaces, or one of the two was on an interface that Keepalived created: the scripts cannot distinguish them.`;
     const what = `${text} on ${otherInterface}`;
     return {
       fates: fatesOf(from, 'manual', because, instruction),
-      files: agentFiles(group.form === 'migrating' ? 'IPaddr2' : 'address'),
+      files: filesOfAgent(agentOfAddress(address.first, true, group).agent),
       diagnostics: [
         leftToDo(what, `${because} ${instruction}`, at, 'create the resource right after the migration'),
       ],

@@ -3,14 +3,17 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { masterDownMs as masterDownOf } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import type { AddressForm } from '../../plan/contents.ts';
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
+import type { Property } from '../../plan/plan.ts';
+import { agentOfAddress, distributionAgent } from '../addresses/address-agent.ts';
 import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
-import { agentOfAddress, isPlain } from '../addresses/virtual-address.ts';
+import { isPlain } from '../addresses/virtual-address.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { chooseProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { isFenced } from './fencing-and-quorum.ts';
 
 const name = 'failure-detection';
 
@@ -20,28 +23,22 @@ export const failureDetection: Rule = {
   apply(context) {
     const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
     const told = context.options.companion?.cluster.tokenMs;
-    const tokenMs = told?.value ?? tokenFor(context.groups);
+    const { tokenMs, reason } = chooseToken(context, failoverMs);
     const afterMs = expectedFailoverMs(tokenMs, context.groups);
     const lines = context.groups
       .flatMap(({ source }) => configuredIn(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
-    const shortestMs = Math.round((told?.value ?? shortestTokenMs) * tokenFactor + restMs);
+    const shortestMs = Math.round((reason ? tokenMs : shortestTokenMs) * tokenFactor + restMs);
     const slower = failoverMs < shortestMs;
     const fidelity = slower ? 'approximate' : 'equivalent';
-    const chosen = told ? `as set in ${context.options.companion?.file}; ` : '';
+    const chosen = reason ? `${reason}; ` : '';
     const why = `${chosen}Keepalived took up to ${secondsInWords(failoverMs)} to take over the addresses of a failed node; with this token they are up elsewhere after about ${secondsInWords(afterMs)}`;
     return {
       cluster: { tokenMs, failoverMs: afterMs, origins: { token: originOf(name, fidelity, why, lines) } },
-      properties: [
-        {
-          name: 'transition-delay',
-          value: '100ms',
-          origin: originOf(name, 'equivalent', 'without it half of the failovers take a second longer', []),
-        },
-      ],
+      properties: chooseProfile(context.options) === 'fast' ? [transitionDelay] : [],
       fates: timerFates(context, fidelity, tokenMs),
       diagnostics: [
-        ...(slower && !told ? [slowerThanBefore(failoverMs, afterMs, lines[0])] : []),
+        ...(slower && !reason ? [slowerThanBefore(failoverMs, afterMs, lines[0])] : []),
         ...(told && told.value < shortestTokenMs
           ? [
               report(pacemakerFindings.tokenWithoutRoom, {
@@ -56,6 +53,52 @@ export const failureDetection: Rule = {
     };
   },
 };
+
+/** Only the fast profile sets it, because pcs takes milliseconds only with --force. */
+const transitionDelay: Property = {
+  name: 'transition-delay',
+  value: '100ms',
+  origin: originOf(name, 'equivalent', 'without it half of the failovers take a second longer', []),
+};
+
+/** Corosync's default. With fencing, a shorter token gets a node switched off that has only paused. */
+const fencedTokenMs = 3000;
+
+const configuredReason = 'as set in ';
+
+/** Corosync's token. It has a reason if something other than Keepalived's timers has decided. */
+function chooseToken(
+  context: RuleContext,
+  failoverMs: number,
+): { readonly tokenMs: number; readonly reason?: string } {
+  const { companion } = context.options;
+  const configured = companion?.cluster.tokenMs;
+  if (configured) return { tokenMs: configured.value, reason: `${configuredReason}${companion.file}` };
+  const derivedMs = tokenFor(context.groups);
+  const usual =
+    isFenced(context) && derivedMs < fencedTokenMs
+      ? {
+          tokenMs: fencedTokenMs,
+          reason: 'Corosync’s default, so that a node that only pauses is not fenced',
+        }
+      : { tokenMs: derivedMs };
+  const keptMs = earlierToken(context, failoverMs) ?? usual.tokenMs;
+  return keptMs === usual.tokenMs ? usual : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
+}
+
+/** The token of the earlier plan, unless the user has changed what it depends on: fencing, advert_int or kp2pcm.yaml. */
+function earlierToken(context: RuleContext, failoverMs: number): number | undefined {
+  const { earlierPlan } = context.options;
+  if (!earlierPlan) return undefined;
+  const { tokenMs, fencing, origins } = earlierPlan.cluster;
+  const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
+  // Other priorities change only the skew time: less than a second, and less than a third of the rest.
+  const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
+  const hasSameFencing = (fencing === 'devices') === isFenced(context);
+  const wasConfigured = origins.token.why.startsWith(configuredReason);
+  const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
+  return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
+}
 
 function timerFates(
   { cluster }: RuleContext,
@@ -156,8 +199,10 @@ const tokenStepMs = 50;
 
 /** What to expect of a token, until all addresses of every group are up: a group starts them one after the other. */
 function expectedFailoverMs(tokenMs: number, groups: readonly MovingGroup[]): number {
-  const further = groups.map(({ addresses, form }) => {
-    const starts = [...new Map(addresses.map((address) => [address.id, startMs(address, form)])).values()];
+  const further = groups.map((group) => {
+    const starts = [
+      ...new Map(group.addresses.map((address) => [address.id, startMs(address, group)])).values(),
+    ];
     return starts.reduce((sum, timeMs) => sum + timeMs, 0) - startOfOneMs;
   });
   return Math.round(tokenMs * tokenFactor + restMs + Math.max(0, ...further));
@@ -169,9 +214,9 @@ const startOfOneMs = 100;
 /** How long an agent takes to start an address (measured). With -nodad the kernel first checks for duplicates. */
 function startMs(
   { address: { first: address }, byInterface, isListed }: MovingAddress,
-  form: AddressForm,
+  group: MovingGroup,
 ): number {
   if (isListed) return startOfOneMs;
-  if (agentOfAddress(address, byInterface, form).agent === 'ocf:heartbeat:IPaddr2') return 500;
-  return address.address.family === 'ipv6' && address.unusual.includes('-nodad') ? 2000 : startOfOneMs;
+  if (address.address.family === 'ipv6' && address.unusual.includes('-nodad')) return 2000;
+  return agentOfAddress(address, byInterface, group).agent === distributionAgent ? 500 : startOfOneMs;
 }

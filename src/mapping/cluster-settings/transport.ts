@@ -8,14 +8,12 @@ import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { addressKey, type IpAddress, parseIpAddress } from '../../keepalived/words/ip-address.ts';
-import type { TranslateOptions } from '../../translation.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
+import { chooseClusterName } from './cluster-name.ts';
 
 const name = 'transport';
-
-export const defaultClusterName = 'keepalived';
 
 export const transport: Rule = {
   name,
@@ -25,8 +23,8 @@ export const transport: Rule = {
       instances.map(({ sourceAddress }) => sourceAddress.from),
     );
     const told = options.companion?.cluster.name;
-    const clusterName = options.clusterName ?? told?.value ?? defaultClusterName;
-    const origin = originOf(name, 'equivalent', whyNamed(options), lines);
+    const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
+    const origin = originOf(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [
@@ -39,11 +37,6 @@ export const transport: Rule = {
     };
   },
 };
-
-function whyNamed({ clusterName, companion }: TranslateOptions): string {
-  if (clusterName !== undefined) return 'as given on the command line';
-  return companion?.cluster.name ? `as set in ${companion.file}` : 'the default; --cluster-name changes it';
-}
 
 function instanceFates(instance: VrrpInstance, linked: boolean): RuleFate[] {
   const { directive, sourceAddress, unicastPeers } = instance;

@@ -242,8 +242,9 @@ function encapsulationWords(encapsulation: Encapsulation | undefined): string[] 
 
 /** What virtual_routes and virtual_rules differ in. */
 interface Routing<Entry> {
-  /** Of the kp2pcm agent, of the entries and so of the block. */
+  /** Of the entries and so of the block. */
   readonly kind: 'route' | 'rule';
+  readonly ownAgent: string;
   readonly sentence: string;
   readonly what: string;
   readonly after: string;
@@ -261,8 +262,9 @@ interface Routing<Entry> {
 
 export const virtualRoute = ruleFor<Route>({
   kind: 'route',
+  ownAgent: 'ocf:kp2pcm:ip-route',
   sentence:
-    'a virtual route becomes a resource of a kp2pcm agent that adds routes, and migrates with the addresses; with --addresses single an ocf:heartbeat:Route where that agent suffices',
+    'a virtual route becomes an ocf:heartbeat:Route resource, or an ocf:kp2pcm:ip-route where that agent cannot add it; in the fast profile it is always the latter, which moves with the VIPs without downtime',
   what: 'routes',
   after: 'them',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,
@@ -277,6 +279,7 @@ export const virtualRoute = ruleFor<Route>({
 
 export const virtualRule = ruleFor<RoutingRule>({
   kind: 'rule',
+  ownAgent: 'ocf:kp2pcm:rule',
   sentence: 'a virtual rule becomes a resource of a kp2pcm agent that adds policy rules',
   what: 'policy rules',
   after: 'them and the routes',
@@ -299,7 +302,7 @@ function ruleFor<Entry extends Route | RoutingRule>(routing: Routing<Entry>): Ru
 
 /** The entries of a group as its members, each once, in the order in which they are configured. */
 function inGroup<Entry extends Route | RoutingRule>(
-  { kind, after, entriesOf, parametersOf, inWords }: Routing<Entry>,
+  { kind, ownAgent, after, entriesOf, parametersOf, inWords }: Routing<Entry>,
   { id: group, source, form }: MovingGroup,
   { ids }: RuleContext,
 ): Contribution {
@@ -320,7 +323,7 @@ function inGroup<Entry extends Route | RoutingRule>(
     const tracked = same.some(({ entry }) => entry.tracked);
     const resource = primitive({
       id: ids.take(id),
-      agent: isPlain ? 'ocf:heartbeat:Route' : `ocf:kp2pcm:${kind}`,
+      agent: isPlain ? 'ocf:heartbeat:Route' : ownAgent,
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },

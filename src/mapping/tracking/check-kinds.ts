@@ -1,6 +1,6 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
+import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
 import { idiomOf } from '../../keepalived/services/service-idioms.ts';
 import type {
@@ -10,7 +10,7 @@ import type {
   TrackedProcess,
 } from '../../keepalived/tracking/tracked-objects.ts';
 import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
-import type { Constraint } from '../../plan/plan.ts';
+import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, fatesOf, originOf } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
@@ -19,6 +19,7 @@ import { basesOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
+import { linkChecks, trackInterface } from './link-checks.ts';
 import {
   type Checks,
   checkKeyOf,
@@ -74,24 +75,6 @@ const scripts: CheckKind<VrrpScript> = {
       init_fail: notNeeded('Without effect in Keepalived 2: the first result decides, as in the cluster.'),
     },
   }),
-};
-
-const links: CheckKind<Definition> = {
-  rule: 'track-interface',
-  sentence:
-    'a tracked interface, the instance’s own included, becomes a cloned agent that the kernel tells of its link, and a location rule',
-  kind: 'interface',
-  checksIn: ({ checks }) => checks.links,
-  definedIn: (_, tracked) => tracked.map((name) => ({ name })),
-  runsWhereTracked: true,
-  agent: ({ name }, attribute) => ({
-    agent: 'ocf:kp2pcm:track',
-    attributes: { interface: name, name: attribute },
-    does: `looks after the link of ${name} and sets ${attribute}: 0 up, 1 down`,
-  }),
-  states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
-  entryReason: ({ name, isOwn, weight }, group) =>
-    `A clone monitors ${name}; a location rule of ${group} uses the result${isOwn && weight > 0 ? '; its weight is part of the node’s score' : ''}.`,
 };
 
 const files: CheckKind<TrackedFile> = {
@@ -283,6 +266,7 @@ export function nameChecks(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   ids: ElementIds,
+  profile: AgentProfile,
 ): Checks {
   const trackings = groups.map(({ source }) => trackingOf(source));
   const needed = [...trackings.flatMap(({ links }) => links), ...trackings.flatMap(({ watched }) => watched)];
@@ -291,7 +275,7 @@ export function nameChecks(
     checksOfKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
     scripts: checksOf(scripts),
-    links: checksOf(links),
+    links: checksOf(linkChecks[profile]),
     files: checksOf(files),
     processes: checksOf(processes),
     sessions: checksOf(sessions),
@@ -323,7 +307,7 @@ function checksOfKind<One extends Definition>(
         ? [{ node, definition: { ...definition, weight, reverse } }]
         : [];
     });
-    const attribute = ids.attribute(prefix, name);
+    const attribute = ids.attribute(kind.attributePrefix ?? prefix, name);
     const variants = variantsOf(kind, found).map((variant, index): Variant<One> => {
       const id = `${prefix.replace('kp_', '')}-${name}`;
       return {
@@ -363,15 +347,7 @@ export const trackRules: readonly Rule[] = [
       .flatMap(({ source }) => trackingOf(source).dropped)
       .flatMap(({ from, reason }) => fatesOf([from], 'ignored', reason)),
   })),
-  checkRule(links, ({ groups }) => ({
-    fates: fatesOf(
-      groups
-        .flatMap(({ source }) => configuredIn(source))
-        .map((instance) => instance.tracksOwnInterface.from),
-      'exact',
-      'The instance’s own interface is not monitored.',
-    ),
-  })),
+  trackInterface,
   checkRule(files),
   checkRule(processes),
   checkRule(sessions, ({ groups, checks }) => [

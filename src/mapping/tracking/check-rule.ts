@@ -165,6 +165,8 @@ export interface CheckKind<One extends Definition = Definition> {
   readonly rule: string;
   readonly sentence: string;
   readonly kind: TrackedKind;
+  /** Replaces the usual prefix of its node attributes. */
+  readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
   /** @param tracked names of all that are tracked */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];

@@ -513,13 +513,14 @@ def resources(cluster):
     return {one.get("id"): any(node.get("name") == NODE for node in one.iter("node"))
             for one in (() if cluster is None else cluster.iter("resource"))
             if ":kp2pcm:" in one.get("resource_agent", "") and one.get("managed") != "false"
-            and one.get("resource_agent").endswith(("IPaddr2", "address", "addresses"))}
+            and one.get("resource_agent").endswith((":vip", "IPaddr2", "address", "addresses"))}
 
 
 def routes_with(cluster, name):
     """Those in the group of a resource, in their order. The kernel removes with an address the routes that need it."""
     return [one.get("id") for group in cluster.iter("group") if any(member.get("id") == name for member in group)
-            for one in group if one.get("resource_agent", "").endswith(":kp2pcm:route") and one.get("managed") != "false"]
+            for one in group if one.get("resource_agent", "").endswith((":kp2pcm:ip-route", ":kp2pcm:route"))
+            and one.get("managed") != "false"]
 
 
 def is_idle(cluster):

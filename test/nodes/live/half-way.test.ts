@@ -8,7 +8,7 @@ import { oneInstance } from '../prove/setups.ts';
 
 const nodes = ['lb1', 'lb2'];
 const address = '192.0.2.50';
-const agent = '/usr/lib/ocf/resource.d/kp2pcm/IPaddr2';
+const agent = '/usr/lib/ocf/resource.d/kp2pcm/vip';
 const standby = 'crm_standby --node lb1 --update on';
 
 describe.skipIf(!requireCluster())('a move that ends half-way', () => {

@@ -1,0 +1,18 @@
+import { isClusterName, nameAfterNodes } from '../../plan/cluster-name.ts';
+import type { TranslateOptions } from '../../translation.ts';
+
+/** The name of the cluster, and the reason for it. A cluster that may exist already is never renamed by default. */
+export function chooseClusterName(
+  nodes: readonly { readonly name: string }[],
+  { clusterName, companion, earlierPlan }: TranslateOptions,
+): { readonly name: string; readonly why: string } {
+  if (clusterName !== undefined) return { name: clusterName, why: 'as given on the command line' };
+  const configured = companion?.cluster.name;
+  if (configured) return { name: configured.value, why: `as set in ${companion.file}` };
+  const name = nameAfterNodes(nodes);
+  const earlier = earlierPlan?.cluster.name;
+  // Anybody may have edited plan.json.
+  if (earlier !== undefined && earlier !== name && isClusterName(earlier))
+    return { name: earlier, why: 'kept from the earlier plan; --cluster-name changes it' };
+  return { name, why: 'named after its nodes; --cluster-name changes it' };
+}

@@ -1,0 +1,62 @@
+import { configuredIn } from '../../cluster/failover-cluster.ts';
+import type { AgentProfile } from '../../plan/plan.ts';
+import { fatesOf } from '../contribution.ts';
+import { chooseProfile } from '../profile.ts';
+import type { Rule } from '../rule.ts';
+import { type CheckKind, checkRule } from './check-rule.ts';
+import type { Definition } from './tracking.ts';
+
+/** Each run of ethmonitor costs about 0.1 s of processor time. With this interval a VIP moves within 5 s of a link failure. */
+export const linkIntervalS = 3;
+
+const common: Omit<CheckKind<Definition>, 'agent'> = {
+  rule: 'track-interface',
+  sentence:
+    'a tracked interface, the instance’s own included, becomes a clone of ocf:heartbeat:ethmonitor and a location rule; in the fast profile the kernel reports the link to an agent of kp2pcm',
+  kind: 'interface',
+  checksIn: ({ checks }) => checks.links,
+  definedIn: (_, tracked) => tracked.map((name) => ({ name })),
+  runsWhereTracked: true,
+  entryReason: ({ name, isOwn, weight }, group) =>
+    `A clone monitors ${name}; a location rule of ${group} uses the result${isOwn && weight > 0 ? '; its weight is part of the node’s score' : ''}.`,
+};
+
+/** The two agents give 0 and 1 opposite meanings. They need different attributes, or a conversion would stop the VIPs. */
+export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
+  standard: {
+    ...common,
+    attributePrefix: 'ethmonitor',
+    agent: ({ name }, attribute) => ({
+      agent: 'ocf:heartbeat:ethmonitor',
+      // By default the agent also sends ARP requests, and retries for 40 s before it reports a link as down.
+      attributes: { interface: name, name: attribute, link_status_only: 'true', repeat_count: '1' },
+      operations: `${linkIntervalS}s`,
+      does: `monitors the link of ${name} and sets ${attribute}: 1 up, 0 down`,
+    }),
+    states: { up: ['eq', '1', 'has a link'], down: ['eq', '0', 'has no link'] },
+  },
+  fast: {
+    ...common,
+    agent: ({ name }, attribute) => ({
+      agent: 'ocf:kp2pcm:track',
+      attributes: { interface: name, name: attribute },
+      does: `monitors the link of ${name} and sets ${attribute}: 0 up, 1 down`,
+    }),
+    states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
+  },
+};
+
+const untrackedOwnInterfaces: Rule['apply'] = ({ groups }) => ({
+  fates: fatesOf(
+    groups.flatMap(({ source }) => configuredIn(source)).map((instance) => instance.tracksOwnInterface.from),
+    'exact',
+    'The instance’s own interface is not monitored.',
+  ),
+});
+
+export const trackInterface: Rule = {
+  name: common.rule,
+  sentence: common.sentence,
+  apply: (context) =>
+    checkRule(linkChecks[chooseProfile(context.options)], untrackedOwnInterfaces).apply(context),
+};
