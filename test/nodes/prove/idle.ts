@@ -5,7 +5,7 @@ import { EventLog, type Report } from './event-row.ts';
 import { haproxy } from './shapes.ts';
 
 /** Of these units on lb1, in a minute in which nothing happens: milliseconds of processor time. */
-async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
+export async function idleCost(cluster: LiveCluster, units: string): Promise<number> {
   const used = async () => {
     const told = await cluster.run('lb1', `systemctl show --value --property=CPUUsageNSec ${units}`);
     return told

@@ -2,7 +2,7 @@
 // docs/measured.md. As root, on Linux. Without PART all parts, which takes hours. `rounds` is the number of measurements of each
 // kind, for `soak` the minutes. Of the clusters of `cutover`, and of the killed runs (four for each command of migrate.sh and
 // rollback.sh), one in `every` is tried. `only` selects
-// events of `moves` and `reactions`; the other rows stay. KP2PCM_SEED selects other random events for `soak`, and another order for `month`.
+// events of `moves` and `reactions`, and pairs of `profiles`; the other rows stay. KP2PCM_SEED selects other random events for `soak`, and another order for `month`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { LiveCluster } from '../harness/live-cluster.ts';
@@ -20,6 +20,7 @@ import { proveNetworks } from './networks.ts';
 import { proveNfs } from './nfs.ts';
 import { proveNoFailover } from './no-failover.ts';
 import { provePartition } from './partition.ts';
+import { pairs, proveProfiles } from './profiles.ts';
 import { proveReactions } from './reactions.ts';
 import { proveRequests } from './requests.ts';
 import { keepResults } from './results.ts';
@@ -39,6 +40,10 @@ type Trial = readonly [
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
   cutover: [[3, proveCutover]],
+  profiles: Object.keys(pairs).map((name) => [
+    2,
+    async (cluster, report, amount) => amount.only.test(name) && proveProfiles(cluster, name, report, amount),
+  ]),
   'no-failover': [[2, proveNoFailover]],
   'other-ways': [[3, measureOtherWays]],
   shapes: Object.entries(shapes).map(([name, { nodes }]) => [

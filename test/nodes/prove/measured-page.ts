@@ -5,7 +5,7 @@ import type { Results } from './results.ts';
 
 /** docs/measured.md, with what npm run cluster:prove has measured in its place. */
 export function measuredPage(page: string, all: Results): string {
-  const { idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
+  const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
   const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], ...results } = more;
   const lines = [
     '| System | Cluster | Event | Probes | Lost | Longest gap | Address on two nodes |',
@@ -28,6 +28,10 @@ export function measuredPage(page: string, all: Results): string {
   const worst = (row: EventRow) =>
     row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, two owners for ${twoOwners(row)}`;
   return fillMarkedBlocks(page, {
+    profiles: eventTable(
+      profiles,
+      ['Keepalived', 'standard', 'fast'].map((side) => [side, side, longestGap]),
+    ),
     moves: eventTable(moves, [...away, ...after.slice(1), both]),
     reactions: eventTable([...idle, ...reactions], [...away, ...after, both]),
     timers: eventTable(timers, [
