@@ -17,6 +17,8 @@ import {
 const shownAddresses = 4;
 /** More groups make the picture too long, and slow. */
 const drawnGroups = 30;
+/** Below more groups than these the buttons would be out of sight, so they move to the head of their node. */
+const groupsAboveButtons = 3;
 
 interface ClusterPictureProps {
   readonly plan: Plan;
@@ -30,28 +32,37 @@ interface ClusterPictureProps {
 
 /** The nodes side by side, each with its checks and links, and with the groups of addresses that it has or could have. */
 export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: ClusterPictureProps) {
+  const drawn = plan.instances.slice(0, drawnGroups);
+  const isTall = drawn.length > groupsAboveButtons;
   return (
-    <ul class="nodes">
+    <ul class={isTall ? 'nodes tall' : 'nodes'}>
       {plan.nodes.map(({ name }) => {
         const own = changes.filter(({ breaks }) => breaks.node === name);
         const isOff = step.conditions.away.has(name);
+        const switches = own.length > 0 && (
+          <div class="switches">
+            {own.map((change) => (
+              <Switch key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
+            ))}
+          </div>
+        );
+        // All nodes share their rows: one for the head, one for each group, and one for the foot.
         return (
-          <li key={name} class={isOff ? 'node off' : 'node'}>
-            <h3>{name}</h3>
-            {plan.instances.slice(0, drawnGroups).map((instance) => (
+          <li key={name} class={isOff ? 'node off' : 'node'} style={{ gridRow: `span ${drawn.length + 2}` }}>
+            <div class="node-head">
+              <h3>{name}</h3>
+              {isTall && switches}
+            </div>
+            {drawn.map((instance) => (
               <Slot key={instance.group} {...{ plan, instance, node: name, step, marked }} />
             ))}
-            {plan.instances.length > drawnGroups && (
-              <p>and {plan.instances.length - drawnGroups} more groups</p>
-            )}
-            <Services title="on every node" ids={clonesIn(plan)} />
-            {own.length > 0 && (
-              <div class="switches">
-                {own.map((change) => (
-                  <Switch key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
-                ))}
-              </div>
-            )}
+            <div class="node-foot">
+              {plan.instances.length > drawnGroups && (
+                <p>and {plan.instances.length - drawnGroups} more groups</p>
+              )}
+              <Services title="on every node" ids={clonesIn(plan)} />
+              {!isTall && switches}
+            </div>
           </li>
         );
       })}
@@ -102,7 +113,8 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
       </div>
     );
   const found = step.groups.find(({ group }) => group === instance.group);
-  if (!found || !instance.nodes.some((holder) => holder.node === node)) return null;
+  // The empty element keeps the next group in its row.
+  if (!found || !instance.nodes.some((holder) => holder.node === node)) return <div />;
   const { keepalived, pacemaker } = found;
   const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
   const isHere = before || after;

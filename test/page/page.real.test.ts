@@ -5,6 +5,7 @@ import { strFromU8, unzipSync } from 'fflate';
 import type { ElementHandle } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from '../../src/cli/run.ts';
+import { pairConfiguration } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type OpenPage, type PageBrowser, startBrowser } from './browser.ts';
 
@@ -98,6 +99,37 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await open.says('db1 fails');
     const event = await open.page.$eval('.event', (element) => element.textContent);
     expect(event).not.toContain('Pacemaker moves');
+    expectQuiet(open);
+  });
+
+  it('keeps the rows of ten instances aligned, and the failure buttons in sight', async () => {
+    // The second node lacks the first instance, which must not shift its other rows.
+    const partner = pairConfiguration({ priority: 100, instances: 10 }).replace(
+      /vrrp_instance VI_0 .*?\n\}\n/s,
+      '',
+    );
+    writeFileSync(join(browser.folder, 'a.conf'), pairConfiguration({ priority: 150, instances: 10 }));
+    writeFileSync(join(browser.folder, 'b.conf'), partner);
+    writeFileSync(join(browser.folder, 'ten.html'), await kp2pcm('page', 'a.conf', 'b.conf'));
+    const open = await browser.open(join(browser.folder, 'ten.html'));
+    await open.page.setViewport({ width: 1280, height: 720 });
+    await open.click('button', 'Fail chk_4 on a');
+    await open.says('chk_4 fails on a');
+    const [first = [], second] = await open.page.$$eval('.node', (nodes) =>
+      nodes.map((node) =>
+        [...node.querySelectorAll('.slot')].map((slot) => slot.getBoundingClientRect().top),
+      ),
+    );
+    expect([first.length, second]).toEqual([10, first.slice(1)]);
+    const countVisibleButtons = (): Promise<number> =>
+      open.page.$$eval('.switches button', (buttons) => {
+        const boxes = buttons.map((button) => button.getBoundingClientRect());
+        return boxes.filter(({ top, bottom }) => top >= 0 && bottom <= window.innerHeight).length;
+      });
+    await open.page.evaluate(() => window.scrollTo(0, 0));
+    expect(await countVisibleButtons()).toBe(23);
+    await open.page.$eval('.slot:nth-last-child(2)', (slot) => slot.scrollIntoView({ block: 'end' }));
+    expect(await countVisibleButtons()).toBe(23);
     expectQuiet(open);
   });
 
