@@ -1,27 +1,35 @@
 import type { Plan } from '../plan/plan.ts';
 import { addressChanges } from './address-changes.ts';
-import { type ComparedArtefact, changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
-import type { Comparison } from './render.ts';
+import { changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
+import type { ComparedCluster, Comparison } from './render.ts';
+import { describeCodeChanges, type WrittenFiles } from './script-changes.ts';
 import { lossesOf, summaryOf } from './summary.ts';
 
 /** One side, ready to be compared. */
-export interface Compared {
+export interface Compared extends WrittenFiles {
   readonly plan?: Plan;
-  readonly artefacts: readonly ComparedArtefact[];
-  /** Paths of files of a bundle that are not as kp2pcm wrote them. */
-  readonly edited?: readonly string[];
 }
 
 /** Everything that differs between two plans and their generated files. */
 export function compareBundles(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
+  const meaning = before.plan && after.plan && compareMeaning(before.plan, after.plan);
+  const artefacts = diffArtefacts(before.artefacts, after.artefacts);
+  const code = artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : [];
+  const plan = after.plan ?? before.plan;
   return {
+    ...(plan && { cluster: identifyCluster(plan) }),
     summary: [],
     commands: [],
-    ...(before.plan && after.plan && compareMeaning(before.plan, after.plan)),
-    artefacts: diffArtefacts(before.artefacts, after.artefacts),
+    ...meaning,
+    artefacts,
     ...(edited.length > 0 && { edited }),
+    ...(code.length > 0 && { code }),
   };
+}
+
+export function identifyCluster({ cluster, nodes }: Plan): ComparedCluster {
+  return { name: cluster.name, nodes: nodes.map(({ name }) => name) };
 }
 
 function compareMeaning(before: Plan, after: Plan) {

@@ -1,10 +1,19 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
-import { literal } from '../emit/render.ts';
-import { visibleJson, visibleText } from '../shell/quote-text.ts';
+import { visibleJson, visibleLine, visibleText } from '../shell/quote-text.ts';
+import { commentCharacters, linesThatFit, quoteForComment } from './comment-text.ts';
 import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
+
+export interface ComparedCluster {
+  readonly name: string;
+  readonly nodes: readonly string[];
+}
 
 /** The result of a comparison, in the order in which it is read. */
 export interface Comparison {
+  /** The cluster after the change. Absent if neither side has a plan. */
+  readonly cluster?: ComparedCluster;
+  /** Sentences that the reader must know first, such as that the directory was not regenerated. */
+  readonly notices?: readonly string[];
   /** What changes for the cluster, in sentences. */
   readonly summary: readonly string[];
   /** The commands that only one side has, with `- ` or `+ ` before them. */
@@ -18,29 +27,33 @@ export interface Comparison {
   readonly edited?: readonly string[];
   /** What is new in the configuration and not translated as it is. */
   readonly losses?: readonly string[];
+  /** Sentences about changed script code, changed agents, and another version of kp2pcm. */
+  readonly code?: readonly string[];
 }
 
-interface Wishes {
+export interface RenderWishes {
   /** Also the differences of the generated files. */
   readonly texts?: boolean | undefined;
 }
 
 /** The sentences; without a change for the cluster, what differs instead. */
 function sentencesOf(
-  { summary, changes, artefacts, edited = [], losses = [] }: Comparison,
-  { texts }: Wishes,
+  { summary, changes, artefacts, edited = [], losses = [], code = [], notices = [] }: Comparison,
+  { texts }: RenderWishes,
 ): readonly string[] {
   const warnings = [
     ...(edited.length > 0 ? [`Missing, or not as kp2pcm wrote them: ${edited.join(', ')}.`] : []),
     ...losses,
   ];
-  if (changes && changes.length > 0) return [...summary, ...warnings];
-  if (artefacts.length === 0) return ['No difference.', ...warnings];
+  if (summary.length > 0 || (changes && changes.length > 0)) return [...code, ...summary, ...warnings];
+  if (artefacts.length === 0)
+    return [notices.length > 0 ? 'The files stay the same.' : 'No difference.', ...warnings];
   const sizes = artefacts.map((diff) => `${diff.name} (${sizeOf(diff)})`).join(', ');
   return [
+    ...code,
     ...warnings,
     changes
-      ? edited.length > 0
+      ? edited.length + code.length > 0
         ? 'The plan stays the same.'
         : 'The cluster stays the same. Only texts differ: comments, reasons, line numbers.'
       : 'The changes for the cluster are not known: there is no former plan.json to compare with.',
@@ -62,17 +75,17 @@ function sizeOf({ addedLines, removedLines }: ArtefactDiff): string {
 /** A comparison for a terminal or a log. */
 export function renderText(
   comparison: Comparison,
-  wishes: Wishes = {},
+  wishes: RenderWishes = {},
   colours: Colours = noColours,
 ): string {
-  const { commands, artefacts } = comparison;
+  const { commands, artefacts, notices = [] } = comparison;
   const painted = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
   const patches = (wishes.texts ? artefacts : []).map(({ patch }) =>
     painted(visibleText(patch).replace(/\n$/, '').split('\n')),
   );
   const addresses = addressLines(comparison).map((line) => `  ${line}`);
   const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
-  return [head, sentencesOf(comparison, wishes), painted(commands), ...patches]
+  return [notices, head, sentencesOf(comparison, wishes), painted(commands), ...patches]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
@@ -90,51 +103,71 @@ export function renderJson(comparison: Comparison): string {
   return visibleJson(comparison);
 }
 
-/** GitHub accepts comments of at most 65,536 characters; the rest is for text that a workflow adds. */
-const commentCharacters = 60_000;
-const commandCharacters = 40_000;
-const addressCharacters = 10_000;
 const sentenceCharacters = 1000;
+/** The room for the lines that say what was left out, and for the markup around the commands. */
+const reservedCharacters = 200;
 
-/** A comparison as a comment of a pull request: sentences, and below them what is folded, as far as it fits. */
-export function renderMarkdown(comparison: Comparison, wishes: Wishes = {}): string {
+/** Returns the name of a cluster with its nodes, because many clusters of earlier releases are all called keepalived. */
+export function describeCluster({ name, nodes }: ComparedCluster): string {
+  return `${name} (${nodes.join(', ')})`;
+}
+
+/** A comparison as a comment of a pull request. */
+export function renderMarkdown(comparison: Comparison, wishes: RenderWishes = {}): string {
+  const { cluster } = comparison;
+  const name = cluster && quoteForComment(shortened(visibleLine(describeCluster(cluster))));
+  const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
+  return heading + renderMarkdownBody(comparison, wishes, commentCharacters - heading.length);
+}
+
+/** Renders the sentences, and below them the folded commands and files, as far as they fit into the characters. */
+export function renderMarkdownBody(comparison: Comparison, wishes: RenderWishes, characters: number): string {
   const { commands, artefacts } = comparison;
-  const addresses = addressLines(comparison).map(shortened);
-  const shown = linesThatFit(addresses, addressCharacters);
-  const items = [
-    ...(shown.length > 0 ? [`- ${aboutAddresses}\n`] : []),
-    ...shown.map((line) => `  - ${literal(line)}\n`),
-    ...(shown.length < addresses.length ? [`  - and ${addresses.length - shown.length} more\n`] : []),
-    ...sentencesOf(comparison, wishes).map((sentence) => `- ${literal(shortened(sentence))}\n`),
-  ];
-  const head = `### What changes in the Pacemaker migration\n\n${items.join('')}`;
-  const listed = linesThatFit(commands, Math.min(commandCharacters, commentCharacters - head.length));
+  const items = renderListItems(comparison, wishes, characters - reservedCharacters);
+  const listed = linesThatFit(
+    commands,
+    Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
+  );
   const more = listed.length < commands.length ? [`and ${commands.length - listed.length} more`] : [];
   const list = fold(`${commands.length} changed commands`, `${[...listed, ...more].join('\n')}\n`);
-  const parts = [head, ...(commands.length > 0 ? [list] : [])];
-  let room = commentCharacters - parts.join('').length;
+  const parts = [items, ...(commands.length > 0 ? [list] : [])];
+  let room = characters - parts.join('').length;
   for (const diff of wishes.texts ? artefacts : []) {
     const title = `<code>${diff.name}</code> ${sizeOf(diff)}`;
     const whole = fold(title, diff.patch);
-    parts.push(
-      whole.length <= room ? whole : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`,
-    );
-    room -= parts.at(-1)?.length ?? 0;
+    const part =
+      whole.length <= room ? whole : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`;
+    parts.push(part);
+    room -= part.length + 1;
   }
   return parts.join('\n');
 }
 
-function shortened(sentence: string): string {
-  return sentence.length > sentenceCharacters ? `${sentence.slice(0, sentenceCharacters)}…` : sentence;
+function renderListItems(comparison: Comparison, wishes: RenderWishes, characters: number): string {
+  const toItem = (sentence: string): string => `- ${quoteForComment(shortened(sentence))}`;
+  const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
+    const shown = linesThatFit(items, room);
+    return shown.length < items.length
+      ? [...shown, `${indent}- and ${items.length - shown.length} more`]
+      : shown;
+  };
+  const notices = keepFirstItems((comparison.notices ?? []).map(toItem), characters);
+  const addresses = addressLines(comparison).map((line) => `  ${toItem(line)}`);
+  const head = [
+    ...notices,
+    ...(addresses.length > 0
+      ? [`- ${aboutAddresses}`, ...keepFirstItems(addresses, characters / 6, '  ')]
+      : []),
+  ];
+  const sentences = keepFirstItems(
+    sentencesOf(comparison, wishes).map(toItem),
+    characters - head.join('\n').length,
+  );
+  return `${[...head, ...sentences].join('\n')}\n`;
 }
 
-function linesThatFit(lines: readonly string[], characters: number): readonly string[] {
-  let room = characters;
-  const end = lines.findIndex((line) => {
-    room -= line.length + 1;
-    return room < 0;
-  });
-  return end < 0 ? lines : lines.slice(0, end);
+function shortened(sentence: string): string {
+  return sentence.length > sentenceCharacters ? `${sentence.slice(0, sentenceCharacters)}…` : sentence;
 }
 
 function fold(title: string, text: string): string {

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { type Compared, compareBundles } from '../../src/diff/compare-bundles.ts';
+import { renderMarkdown, renderText } from '../../src/diff/render.ts';
+import type { BuildIdentity } from '../../src/emit/build-identity.ts';
+import { checksumOf } from '../../src/emit/scripts.ts';
+import { pairConfiguration } from '../example-clusters.ts';
+import { planNodes } from '../memory-tree.ts';
+
+interface Side {
+  readonly priority?: number;
+  readonly code?: string;
+  readonly agent?: string;
+  readonly build?: BuildIdentity;
+}
+
+/** Returns an output directory whose rollback.sh has the layout of 0.2.0. */
+function writtenWith({
+  priority = 150,
+  code = 'true',
+  agent = 'true',
+  build = { version: '0.2.0' },
+}: Side): Compared {
+  const texts = { lb1: pairConfiguration({ priority }), lb2: pairConfiguration({ priority: 100 }) };
+  const { plan } = planNodes(texts, { clusterName: 'web' });
+  const text = `#!/bin/bash
+plan() { pcs constraint location VI_0 prefers lb1=${priority}; }
+# Below this line nothing depends on the plan. These parts are unchanged if this prints ${checksumOf(code)}:
+# kp2pcm ${build.version}:
+#   run, rollback
+# ---------
+${code}
+`;
+  const files = [{ path: '/usr/lib/ocf/resource.d/kp2pcm/track', mode: '755', content: agent, why: '' }];
+  const artefacts = [
+    { name: 'rollback.sh', text },
+    { name: 'plan.json', text: agent },
+  ];
+  return { plan: { ...plan, files }, artefacts, build };
+}
+
+const compare = (before: Side, after: Side) => compareBundles(writtenWith(before), writtenWith(after));
+const sameName = 'Another version of kp2pcm wrote the new files, although both call themselves 0.2.0.';
+const scriptCode = 'Script code has changed in rollback.sh.';
+
+test('new script code of a build with the same version number is not called a difference of texts', () => {
+  const text = renderText(compare({}, { code: 'ipvsadm -C' }));
+  expect(text).toContain(`${sameName}\n${scriptCode}\nThe plan stays the same.\n`);
+  expect(text).not.toContain('Only texts');
+});
+
+test.each<[string, Side, string[] | undefined]>([
+  ['another priority alone', { priority: 160 }, undefined],
+  ['another priority and new script code', { priority: 160, code: 'ipvsadm -C' }, [sameName, scriptCode]],
+  ['a new comment in the script code', { code: '# Why.\ntrue' }, [sameName]],
+  ['another agent', { agent: 'false' }, ['The code of the agent track has changed.']],
+  [
+    'another release',
+    { build: { version: '0.3.0', scriptCode: 'abc' } },
+    ['Another version of kp2pcm wrote the new files: 0.3.0 (script code abc) instead of 0.2.0.'],
+  ],
+])('the comparison tells the changed code from the changed plan: %s', (_what, after, sentences) => {
+  expect(compare({}, after).code).toEqual(sentences);
+});
+
+test('the heading of a comment names the cluster and its nodes', () => {
+  expect(renderMarkdown(compare({}, { priority: 160 }))).toMatch(/^### .* of the cluster web \(lb1, lb2\)\n/);
+});
+
+test.each([
+  ['@octocat is new.', '`@octocat` is new.'],
+  ['mail -s @org/team, _@all and `@x`.', 'mail -s `@org/team`, \\_`@all` and \\``@x`\\`.'],
+  ['root@example.com gets mail.', 'root@example.com gets mail.'],
+])('a comment has each @name in a code span, where it mentions nobody: %s', (sentence, shown) => {
+  const markdown = renderMarkdown({ ...compare({}, { priority: 160 }), summary: [sentence] });
+  expect(markdown).toContain(`\n- ${shown}\n`);
+});
