@@ -8,6 +8,7 @@ import { defaultRelease } from '../grammar/source/release.ts';
 import { notAConfiguration } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { hasCommandPassword } from './keepalived/secrets.ts';
+import { guessScriptServices } from './keepalived/services/script-services.ts';
 import { stoppedChecks } from './keepalived/services/stopped-checks.ts';
 import { actingScripts, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
@@ -38,6 +39,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
       ...value,
       actingScripts: actingScripts(value, read),
       stoppedChecks: stoppedChecks(value, read),
+      scriptServices: guessScriptServices(value, read),
     };
     const diagnostics = [...fewEnough(ast.diagnostics), ...fewEnough(said.diagnostics)];
     return { name, path, text, unread, configuration, diagnostics };

@@ -21,7 +21,7 @@ export const companionFindings = findings({
   foundByItself: `KP438 note: a settings file was found with the configurations
     Without --companion, kp2pcm reads kp2pcm.yaml from the common directory of all given configurations. Every generated file lists it among its sources. --no-companion ignores it.`,
   unknownName: `KP439 error: kp2pcm.yaml contains an unknown name
-    A node must be in the cluster, an instance in one of the configurations, a device or a service in this file. A misspelt name could leave a node without fencing.`,
+    A node must be in the cluster, an instance or a check in one of the configurations, a device or a service in this file. A misspelt name could leave a node without fencing.`,
   nameTaken: `KP440 error: a name in kp2pcm.yaml is already used
     Services, devices and instances all become Pacemaker resources, so each needs a unique name.`,
   unitTwice: `KP442 error: two services use the same unit

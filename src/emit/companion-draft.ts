@@ -1,9 +1,9 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { FailoverCluster, FailoverGroup } from '../cluster/failover-cluster.ts';
-import type { VrrpScript } from '../keepalived/node-configuration.ts';
+import type { ScriptService, VrrpScript } from '../keepalived/node-configuration.ts';
+import { findAskedUnit } from '../keepalived/services/script-services.ts';
 import {
   foundIn,
-  idiomOf,
   type ServiceCall,
   serviceCallOf,
   unitOfProcess,
@@ -33,6 +33,8 @@ interface Mention {
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
+  /** Set for a check with a script file. */
+  readonly guess?: ScriptService | undefined;
 }
 
 /** By unit what checks and notify scripts say of it, group by group in the order of the lines. */
@@ -52,10 +54,12 @@ function checksOf(group: MovingGroup, { configurations }: FailoverCluster): Ment
     const [{ kind, name }] = own;
     const [asked] = configurations
       .filter(({ node }) => own.some((effect) => effect.node === node))
-      .flatMap(({ scripts, trackProcesses }): readonly (VrrpScript | TrackedProcess)[] =>
-        kind === 'script' ? scripts : trackProcesses,
-      )
-      .flatMap((object) => (object.name === name ? askedBy(object) : []));
+      .flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
+        const objects: readonly (VrrpScript | TrackedProcess)[] =
+          kind === 'script' ? scripts : trackProcesses;
+        const guess = scriptServices.find(({ script }) => kind === 'script' && script === name);
+        return objects.flatMap((object) => (object.name === name ? askedBy(object, guess) : []));
+      });
     // No service is proposed for a check that wants it not to run.
     if (!asked || own.some(({ reverse }) => reverse)) return [];
     const isCounted = asked.isWhole && hasOneWeight({ group, effects: own });
@@ -64,17 +68,12 @@ function checksOf(group: MovingGroup, { configurations }: FailoverCluster): Ment
 }
 
 /** The service that a check tests, alone or among other things. */
-function askedBy(check: VrrpScript | TrackedProcess) {
-  const whole = serviceAskedBy(check);
+function askedBy(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
+  const whole = guess?.unit ?? findAskedUnit(check);
   const text = check.argv.join(' ');
-  const unit = whole ?? ('quorum' in check ? undefined : foundIn(text, (argv) => serviceAskedBy({ argv })));
+  const unit = whole ?? ('quorum' in check ? undefined : foundIn(text, (argv) => findAskedUnit({ argv })));
   if (unit === undefined) return [];
-  return [{ unit: unitOfProcess(unit), isWhole: whole !== undefined, text, from: check.directive }];
-}
-
-function serviceAskedBy(check: Parameters<typeof idiomOf>[0]): string | undefined {
-  const idiom = idiomOf(check);
-  return idiom?.kind === 'service' ? idiom.unit : undefined;
+  return [{ unit: unitOfProcess(unit), isWhole: whole !== undefined, text, from: check.directive, guess }];
 }
 
 function startOf(argv: readonly string[]): ServiceCall | undefined {
@@ -104,6 +103,7 @@ const width = 100;
  */
 export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
+  const mentioned = mentionedServices(cluster);
   const sections = [
     prose(
       `kp2pcm.yaml: settings for the migration that keepalived.conf does not have. Written by kp2pcm init from ${sources}.`,
@@ -121,8 +121,9 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
     ],
     nodesSection(cluster),
     fencingSection(cluster),
-    servicesSection(cluster),
-  ];
+    checksSection(mentioned),
+    servicesSection(cluster, mentioned),
+  ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
@@ -166,13 +167,30 @@ function fencingSection({ nodes }: FailoverCluster): string[] {
   ];
 }
 
-function servicesSection(cluster: FailoverCluster): string[] {
+function checksSection(mentioned: ReadonlyMap<string, readonly Mention[]>): string[] {
+  const guesses = [...mentioned.values()].flat().flatMap(({ guess }) => guess ?? []);
+  if (guesses.length === 0) return [];
+  return [
+    ...prose(
+      'Checks whose script file seems to ask only whether a service runs. Read the script first. With these lines, the service below (or --manage-services) replaces the check, and the cluster does not run the script.',
+    ),
+    ...proposal(['checks:']),
+    ...[...groupedBy(guesses, ({ script }) => script)].flatMap(([script, [{ file, unit }]]) => [
+      ...prose(file),
+      ...proposal([`  ${quoteYaml(script)}:`, `    service: ${quoteYaml(unit)}`]),
+    ]),
+  ];
+}
+
+function servicesSection(
+  cluster: FailoverCluster,
+  mentioned: ReadonlyMap<string, readonly Mention[]>,
+): string[] {
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
   // A group may also move only routes.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
-  const mentioned = mentionedServices(cluster);
   if (mentioned.size === 0) {
     return [
       ...prose('Services that follow the addresses of an instance, or run on every node.'),
@@ -186,7 +204,7 @@ function servicesSection(cluster: FailoverCluster): string[] {
   }
   return [
     ...prose(
-      'Services that the scripts check or start. Without these lines the services are only checked, as with Keepalived. With them, Pacemaker starts, monitors and stops them. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by needed-by, with its weight; a check with weight 0 also remains if notify scripts or a FIFO need its result.',
+      'Services that the scripts check or start. Without these lines the services are only checked, as with Keepalived. With them, Pacemaker starts, monitors and stops them. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by needed-by, with its weight.',
     ),
     ...proposal(['services:']),
     ...[...mentioned].flatMap(([unit, mentions]) => serviceLines(unit, mentions, taken)),

@@ -31,6 +31,7 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   /** Absent where nobody has looked for them. */
   readonly actingScripts?: readonly ActingScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
+  readonly scriptServices?: readonly ScriptService[];
   /** Directives that Keepalived does nothing with, and why. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
   /** Passwords, of which nothing is left in all the rest. */
@@ -97,3 +98,11 @@ export interface StoppedCheck {
 }
 
 export type Answer = 'only' | 'also' | 'perhaps';
+
+/** The service that a vrrp_script with a script file probably checks. */
+export interface ScriptService {
+  /** The name of the vrrp_script. */
+  readonly script: string;
+  readonly file: string;
+  readonly unit: string;
+}

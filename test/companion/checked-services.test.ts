@@ -78,19 +78,16 @@ describe('a service of kp2pcm.yaml', () => {
     expect(new Set(entry.map(({ fate }) => fate))).toEqual(new Set(['approximate', 'equivalent']));
   });
 
-  it('warns where notify scripts were told of the check', () => {
+  it.each([
+    ['{ VI_1: 30, VI_2: INFINITY }', 'service stopped -30'],
+    ['[VI_1, VI_2]', 'service stopped -INFINITY'],
+  ])('notifies the scripts with the score of needed-by: %s', (neededBy, rule) => {
     const input = inputOf((priorities) => usual(priorities, 'notify_fault /etc/keepalived/fault.sh'));
-    expect(codes(translated(input, clone('{ VI_1: 20, VI_2: INFINITY }')))).toEqual(['KP354', 'KP355']);
-  });
-
-  it('leaves them a hard check, which says the same as needed-by', () => {
-    const hard = ([priority]: readonly [number, number]) =>
-      scripts +
-      vrrpInstance({ priority, lines: `${tracks('ha weight 0')}\nnotify_fault /etc/keepalived/fault.sh` });
-    const made = translated(inputOf(hard), clone('VI_1'));
-    expect(codes(made)).toEqual(['KP353']);
+    const made = translated(input, clone(neededBy));
+    expect(codes(made)).toEqual(['KP354']);
     const told = made.plan.resources.find(({ id }) => id === 'notify-VI_1');
-    expect(told?.kind === 'primitive' && told.attributes['rules']).toContain('kp_check_ha eq 1 -INFINITY');
+    expect(told?.kind === 'primitive' && told.attributes['rules']).toContain(rule);
+    expect(made.plan.resources.map(({ id }) => id)).not.toContain('check-ha');
   });
 
   it('that follows an instance counts in place of its check there, and takes another one along', () => {

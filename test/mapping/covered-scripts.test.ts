@@ -55,7 +55,7 @@ describe('a service of kp2pcm.yaml that follows an instance', () => {
     (options) => {
       const input = inputOf([start, stop, ...ends]);
       const made = translated(input, proposed(input), options);
-      expect(made.members).toEqual([['ip-VI_1', 'squid']]);
+      expect(made.members).toEqual([['vip-192.0.2.1', 'squid']]);
       expect(made.resources.filter((id) => /notify|master/.test(id))).toEqual([]);
       expect(new Set(made.fates.map((fate) => fate.split(' ')[1]))).toEqual(new Set(['equivalent']));
       expect(made.codes).toEqual(['KP327']);

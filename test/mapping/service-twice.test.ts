@@ -48,8 +48,8 @@ it('asks whether notify scripts in files run the service of a check, and says wh
   const lines = ['notify_master /a/start.sh', 'notify_backup /a/stop.sh'];
   const both = /\/a\/start\.sh and \/a\/stop\.sh .*follows: "?VI_1.*clone/;
   const { diagnostics } = translated('pidof haproxy', lines, '', { manageServices: true });
-  const [stays] = diagnostics.filter(({ code }) => code === 'KP353');
-  expect(stays?.help).toMatch(both);
+  const [managed] = diagnostics.filter(({ code }) => code === 'KP352');
+  expect(managed?.detail).toMatch(both);
   const { text = '' } = initCompanion({
     nodes: [{ name: 'lb1', path: 'lb1.conf', named: true }],
     files: memoryTree({ 'lb1.conf': textWith('pidof haproxy', lines) }),

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { emitReport } from '../../src/emit/report.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -21,20 +20,19 @@ describe('with --manage-services a check of which somebody is told', () => {
   it.each([
     ['a notify script', 'notify_fault /etc/keepalived/fault.sh', ''],
     ['a FIFO', '', 'vrrp_notify_fifo /run/kp'],
-  ])('stays a check, and the agent knows its rules: %s', (_, inInstance, globals) => {
+  ])('becomes the service, and the notify agent watches that: %s', (_, inInstance, globals) => {
     const made = planOf(inInstance, globals);
-    expect(systemd(made)).toEqual([]);
-    expect(made.plan.colocations).toEqual([]);
+    expect(systemd(made)).toEqual(['systemd:nginx', 'systemd:named']);
     const rules = made.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
-    expect(rules).toBe(
-      'kp_check_chk eq 1 -INFINITY kp_interface_eth0 eq 1 -INFINITY kp_process_dns eq 0 20 kp_check_gate lt 1 -30',
+    expect(rules).toMatch(
+      / kp_check_gate lt 1 -30 nginx service stopped -INFINITY named service started 20$/,
     );
-    const stays = made.diagnostics.filter(({ code }) => code === 'KP353');
-    expect(stays.map(({ summary }) => summary)).toEqual([
-      'chk stays a check of nginx',
-      'dns stays a check of named',
+    expect(made.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
+    const orders = made.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
+    expect(orders.map(({ first, strength }) => `${first} ${strength}`)).toEqual([
+      'nginx-clone Optional',
+      'named-clone Optional',
     ]);
-    expect(stays.map(({ detail }) => detail).join('\n')).toMatch(/notify scripts or a FIFO/);
   });
 
   it('becomes the service where nobody is', () => {
@@ -48,10 +46,12 @@ describe('with --manage-services a check of which somebody is told', () => {
 });
 
 describe('without --manage-services', () => {
-  it('the report offers the service only where nobody is notified of the check', () => {
-    const reportOf = (inInstance: string) => emitReport(planOf(inInstance, '', false).plan).text;
-    expect(reportOf('')).toContain('systemd:nginx');
-    expect(reportOf('notify_fault /etc/keepalived/fault.sh')).not.toContain('systemd:nginx');
-    expect(reportOf('notify_fault /etc/keepalived/fault.sh')).toContain('ocf:pacemaker:ping of');
+  it('the plan offers the services beside a notify script', () => {
+    const { plan } = planOf('notify_fault /etc/keepalived/fault.sh', '', false);
+    expect(plan.offers?.map(({ agent }) => agent)).toEqual([
+      'systemd:nginx',
+      'ocf:pacemaker:ping',
+      'systemd:named',
+    ]);
   });
 });

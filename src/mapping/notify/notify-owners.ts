@@ -85,11 +85,14 @@ function fifoPaths(
 /**
  * The parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective priority
  * from the location rules of its group.
+ *
+ * @param serviceRules the words of rules for services that replace checks
  */
 export function notifyParameters(
   { members, type, name, group }: NotifyOwner,
   cluster: FailoverCluster,
   constraints: readonly Constraint[],
+  serviceRules: readonly string[],
 ): Record<string, string> {
   const users = members.flatMap(({ configured }) => configured.scripts.map(({ user }) => accountWords(user)));
   const [only, ...others] = new Set(users.map((user) => nodeWords([{ node: '', configured: user }]) ?? ''));
@@ -115,7 +118,10 @@ export function notifyParameters(
     words['priority_changes'] = 'true';
   const rules = constraints.filter(({ resource }) => resource === group.id);
   words['rules'] = nodeWords(
-    group.nodes.map((node) => ({ node, configured: rules.flatMap((rule) => ruleWords(rule, node)) })),
+    group.nodes.map((node) => ({
+      node,
+      configured: [...rules.flatMap((rule) => ruleWords(rule, node)), ...serviceRules],
+    })),
   );
   words['fifo'] = nodeWords(fifoPaths(cluster, group.nodes));
   return Object.fromEntries(

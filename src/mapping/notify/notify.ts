@@ -22,6 +22,7 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
+import { watchServices } from '../services/services-for-notify.ts';
 import {
   accountWords,
   fifosOf,
@@ -50,16 +51,18 @@ export const notify: Rule = {
   },
 };
 
-function buildNotify(owner: NotifyOwner, { cluster, ids, options, constraints }: RuleContext): Contribution {
+function buildNotify(owner: NotifyOwner, context: RuleContext): Contribution {
+  const { cluster, ids, options, constraints } = context;
   const id = ids.take(`notify-${owner.name}`);
   const member = ids.take(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
+  const watched = watchServices(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = primitive({
     id,
     agent: 'ocf:kp2pcm:notify',
-    attributes: notifyParameters(owner, cluster, constraints),
+    attributes: notifyParameters(owner, cluster, constraints, watched.ruleWords),
     operations: ignoringFailures('5s'),
     origin: originOf(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
   });
@@ -73,6 +76,7 @@ function buildNotify(owner: NotifyOwner, { cluster, ids, options, constraints }:
   return {
     ...clonedOn(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
     resources: [scripts, messenger, cloneOf(scripts)],
+    orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
     fates: scriptFates(owner, id, options.companion),
   };

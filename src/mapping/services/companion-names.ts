@@ -7,6 +7,7 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
+import { trackingOf } from '../tracking/tracking.ts';
 
 /** The group that an instance, or a sync group, has become. */
 export function groupNamed(groups: readonly MovingGroup[], name: string): MovingGroup | undefined {
@@ -35,6 +36,9 @@ export function checkNames(
   const names = groups.flatMap(({ source }) => [source.name, ...source.instances.map(({ name }) => name)]);
   const clones = services.filter(({ place }) => place.kind === 'clone').map(({ name }) => name.value);
   const nodes = plan.nodes.map(({ name }) => name);
+  const checks = groups.flatMap(({ source }) =>
+    trackingOf(source).effects.flatMap(({ kind, name }) => (kind === 'script' ? [name] : [])),
+  );
   const deviceNames = devices.map(({ name }) => name.value);
   return [
     ...[
@@ -43,6 +47,7 @@ export function checkNames(
       ...levels.map(({ node }) => node),
     ].flatMap(unknown('node', nodes)),
     ...(companion.instances ?? []).map(({ name }) => name).flatMap(unknown('instance', names)),
+    ...(companion.checks ?? []).map(({ name }) => name).flatMap(unknown('tracked vrrp_script', checks)),
     ...levels.flatMap((entry) => entry.levels.flat()).flatMap(unknown('fencing device', deviceNames)),
     ...services.flatMap(({ place }) => {
       if (place.kind === 'follows') return unknown('instance', names)(place.instance);

@@ -3,6 +3,7 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { fateInWords } from '../../plan/plan.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
@@ -55,25 +56,15 @@ export const coveredCheck: Rule = {
   sentence:
     'a check that only asks for a service that the cluster runs as a clone is replaced by a colocation: with the score in needed-by, or with --manage-services its weight',
   apply({ cluster, services: { asked, gone } }) {
-    const byCheck = (becoming: AskedService['becomes']) => {
-      const those = asked.filter(({ becomes }) => becomes === becoming);
-      return [...groupedBy(those, keyOf).values()];
-    };
-    return [
-      ...byCheck('needed-by').map((groups) => ({
-        fates: [
-          ...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []),
-          ...groups.flatMap(entriesOf),
-        ],
-        diagnostics: [
-          groups[0].service.found
-            ? becomesService(groups[0], nodesInWords(groups[0].nodes, cluster))
-            : leftToService(groups),
-          ...groups.filter(({ isTold }) => isTold).map(notTold),
-        ],
-      })),
-      ...byCheck('said twice').map(([first]) => ({ diagnostics: [stays(first)] })),
-    ];
+    const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
+    return [...groupedBy(replaced, keyOf).values()].map((groups) => ({
+      fates: [...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []), ...groups.flatMap(entriesOf)],
+      diagnostics: [
+        groups[0].service.found
+          ? becomesService(groups[0], nodesInWords(groups[0].nodes, cluster))
+          : leftToService(groups),
+      ],
+    }));
   },
 };
 
@@ -108,17 +99,27 @@ function entriesOf({ group, effects, service: { name, found }, score, weight }: 
   return effects.flatMap((effect) => entryLineFates(effect, group, words));
 }
 
-function becomesService({ name, unit, idiom, definitions }: AskedService, nodes: string): Diagnostic {
+function becomesService(
+  { name, unit, idiom, definitions, tracked }: AskedService,
+  nodes: string,
+): Diagnostic {
   // The name of the unit may be that of a process.
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}; systemd must not start it too.`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}; systemd must not start it too.${tracked.map(({ group }) => describeScriptFiles(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there; if it is wrong, use the right one in the check, with systemctl is-active`
       : `disable ${unit} in systemd on ${nodes}, without stopping it`,
   });
+}
+
+/** The cluster still runs the notify scripts, and kp2pcm may not know what their files do. */
+function describeScriptFiles(group: MovingGroup, unit: string): string {
+  const files = scriptFilesOf(group);
+  if (files.length === 0) return '';
+  return ` Check whether ${files.join(' and ')} stop or restart ${unit}. If they do, remove that from them. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
 }
 
 function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
@@ -137,28 +138,14 @@ function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diag
   });
 }
 
-/** For a check that no longer applies to the group. */
-function notTold({ service, group, definitions, becomes }: AskedService): Diagnostic {
+/** For a check whose service is a member of the group. */
+function notTold({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
-  const isMember = becomes === 'member';
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
-    detail: isMember
-      ? 'They are notified if the group moves, but not of FAULT or a lower priority.'
-      : 'They get FAULT and priorities from the attribute of the check, which is not used here.',
+    detail: 'They are notified if the group moves, but not of FAULT or a lower priority.',
     at: definitions[0]?.directive.span,
-    help: isMember
-      ? `if they must be notified, make ${name} a clone that ${group.source.name} needs`
-      : `remove ${group.source.name} from needed-by: then the check applies again and they are notified; the clone still runs`,
-  });
-}
-
-function stays({ name, unit, service, definitions }: AskedService): Diagnostic {
-  return report(pacemakerFindings.serviceStaysCheck, {
-    summary: `${name} stays a check of ${unit}`,
-    detail: `A group that tracks it has notify scripts or a FIFO, which are notified by the check’s attribute. needed-by of ${service.name.value} has the same effect as the check, so nothing counts twice.`,
-    at: definitions[0]?.directive.span,
-    help: 'nothing needs doing',
+    help: `if they must be notified, make ${name} a clone that ${group.source.name} needs`,
   });
 }
 
@@ -197,6 +184,10 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
   const failing = `Pacemaker restarts ${id} when it fails, and moves to another node if it continues to fail; the check moved the addresses at once.`;
   // By the resource, since an `nfs` has no `meta` in kp2pcm.yaml.
   const patient = `Nothing needs doing unless the first failure should move the addresses. Then \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  // Pacemaker starts a member of a group only after the members before it.
+  const { place, what } = service;
+  const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
+  const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
   const entry = fateInWords('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
     fates: [
@@ -214,7 +205,7 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
         summary: `the service ${serviceInWords(service)} replaces ${name}`,
-        detail: `${id} runs only with the addresses of ${instance}, so the check is not used for them. ${failing} If ${id} can run on no node, the addresses stay up without it.`,
+        detail: `${id} runs only with the addresses of ${instance}, so the check is not used for them. ${failing} If ${id} can run on no node, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
       ...(isTold ? [notTold(found)] : []),
@@ -291,27 +282,14 @@ export const managedService: Rule = {
   },
 };
 
-function leftAlone({
-  name: check,
-  unit,
-  why,
-  tracked,
-  definitions,
-}: SettledServices['staying'][number]): Diagnostic {
-  const hiding = tracked.map(({ group }) => ({ own: group.source.name, files: scriptFilesOf(group) }));
-  const [told] = why === 'told' ? hiding.filter(({ files }) => files.length > 0) : [];
+function leftAlone({ name: check, unit, why, definitions }: SettledServices['staying'][number]): Diagnostic {
   const { detail, help } = {
     taken: {
       detail: `${unit} is in the plan already, for a notify script or from kp2pcm.yaml, and a service is one resource.`,
       help: 'a failure of the resource has its own effect: remove the check if it asks for nothing more',
     },
-    told: {
-      detail:
-        'A group that tracks it has notify scripts or a FIFO. They are notified of FAULT and of changed priorities by the check’s attribute, which a service does not have.',
-      help: `nothing needs doing; if these notifications are not needed, remove the notify scripts and the FIFO, and ${unit} becomes a service`,
-    },
     stopped: {
-      detail: `A notify script of another instance stops ${unit}, which the cluster would treat as a failure.`,
+      detail: `A notify script stops ${unit}, or a service that may be the same, which the cluster would treat as a failure.`,
       help: `nothing needs doing; if no notify script starts and stops ${unit}, it becomes a service`,
     },
     weights: {
@@ -324,8 +302,6 @@ function leftAlone({
     summary: `${check} stays a check of ${unit}`,
     at: definitions[0]?.directive.span,
     detail,
-    help: told
-      ? `check whether ${told.files.join(' and ')} start and stop ${unit}. If they do, make it a service in kp2pcm.yaml with follows: ${told.own}, and remove it from them; if it runs on every node, with clone: true and needed-by: ${told.own}`
-      : help,
+    help,
   });
 }

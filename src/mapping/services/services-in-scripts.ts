@@ -207,10 +207,14 @@ function plainWord(word: string): string {
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence: 'a script that stops or starts Keepalived itself is run unchanged, with a warning',
-  apply({ cluster }) {
+  apply({ cluster, services: { gone } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
-        const said = whatItMeans(script, configuration, cluster);
+        const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
+        // The cluster does not run a replaced script. A failure of its service counts as a failed check.
+        if (isReplaced && script.call?.verb !== 'stop') return [];
+        const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
+        const said = whatItMeans(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );

@@ -8,8 +8,24 @@ is_number() {
   case ${1#[-+]} in '' | *[!0-9]*) return 1 ;; esac
 }
 
-# Sets `found` to the attribute's value.
+# Prints `started` if the cluster runs the resource on this node and it has not failed, otherwise `stopped`. Prints
+# nothing if the cluster does not answer.
+service_state() { # RESOURCE
+  timeout 5 crm_mon --output-as=xml --exclude=all --include=resources 2>/dev/null |
+    awk -v id="$1" -v node="<node name=\"$(own_node)\"" '
+      /<resource / {
+        healthy = (index($0, " id=\"" id "\"") || index($0, " id=\"" id ":")) && / role="Started"/ && / failed="false"/
+      }
+      healthy && index($0, node) { started = 1 }
+      /<\/resources>/ { print started ? "started" : "stopped" }'
+}
+
+# Sets `found` to the attribute's value. With the operation `service`, the rule is about the state of a resource.
 applies() { # ATTRIBUTE OPERATION VALUE
+  if [ "$2" = service ]; then
+    [ "$(service_state "$1")" = "$3" ]
+    return
+  fi
   found=$(attribute_value "$1")
   case $2 in
     eq) [ -n "$found" ] && [ "$found" = "$3" ] ;;

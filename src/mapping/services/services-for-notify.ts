@@ -1,0 +1,34 @@
+import { groupedBy } from '../../../grammar/source/grouped.ts';
+import type { Order } from '../../plan/plan.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
+import { originOf } from '../contribution.ts';
+import { startsAfter } from './service-resources.ts';
+import type { AskedService, SettledServices } from './settled-services.ts';
+
+/**
+ * Lets the notify agent of a group derive FAULT and the priority from the clones that replace the group's checks.
+ *
+ * @param notifier the id of the cloned notify agent
+ */
+export function watchServices(
+  group: MovingGroup,
+  notifier: string,
+  { asked }: SettledServices,
+): { ruleWords: string[]; orders: Order[] } {
+  const replaced = asked.filter((check) => check.group === group && check.becomes === 'needed-by');
+  const services = [...groupedBy(replaced, ({ service }) => service.name.value)];
+  return {
+    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...stateAndScore(check)]),
+    orders: services.map(([id, [{ definitions }]]) => {
+      const why = `${notifier} starts after ${id}, so that a node that starts does not report FAULT`;
+      const origin = originOf('notify', 'equivalent', why, definitions);
+      return startsAfter(`${id}-clone`, `${notifier}-clone`, origin);
+    }),
+  };
+}
+
+/** A positive weight raises the priority while the service runs. A negative weight lowers it while the service is down. */
+function stateAndScore({ score, effects }: AskedService): [state: string, score: string] {
+  const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
+  return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
+}

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { readCompanion } from '../../src/companion/companion.ts';
+import { initCompanion, translate } from '../../src/translate.ts';
+import type { TranslateInput, TranslateOptions, Translation } from '../../src/translation.ts';
+import { codesOf, memoryTree } from '../memory-tree.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+import { companionOf } from './companion-of.ts';
+
+/** A pair whose only check runs a script file. The copies of the nodes contain the file if `content` is given. */
+function pairWith(file: string, content?: string, options: TranslateOptions = {}): TranslateInput {
+  const text = `vrrp_script chk {\nscript ${file}\n}\n${vrrpInstance({ id: 50, lines: 'track_script {\nchk\n}' })}`;
+  const names = ['lb1', 'lb2'];
+  const pathOf = (name: string) => `${name}/etc/keepalived/keepalived.conf`;
+  const files = names.flatMap((name) => [
+    [pathOf(name), text],
+    ...(content === undefined ? [] : [[`${name}${file}`, content]]),
+  ]);
+  return {
+    nodes: names.map((name) => ({ name, path: pathOf(name), named: true, absoluteIncludes: 'own-tree' })),
+    files: memoryTree(Object.fromEntries(files)),
+    options,
+  };
+}
+
+const agentsOf = ({ plan }: Translation) =>
+  plan?.resources.flatMap((resource) => (resource.kind === 'primitive' ? resource.agent : [])) ?? [];
+
+const nginxScript = '/etc/keepalived/check_nginx.sh';
+const declared = companionOf('checks: { chk: { service: nginx.service } }');
+
+describe('a check with a script file', () => {
+  it('stays a check as long as kp2pcm.yaml does not name its service', () => {
+    const translation = translate(pairWith(nginxScript, undefined, { manageServices: true }));
+    expect(agentsOf(translation)).not.toContain('systemd:nginx');
+    expect(translation.plan?.scripts?.map(({ path }) => path)).toContain(nginxScript);
+  });
+
+  it('becomes the service that kp2pcm.yaml names, and the nodes do not need the file', () => {
+    const translation = translate(
+      pairWith(nginxScript, undefined, { manageServices: true, companion: declared }),
+    );
+    expect(agentsOf(translation)).toContain('systemd:nginx');
+    expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
+    expect(translation.plan?.colocations).toMatchObject([{ with: 'nginx-clone', score: 'INFINITY' }]);
+    expect(translation.plan?.scripts).toBeUndefined();
+  });
+
+  it('is offered for --manage-services once kp2pcm.yaml names its service', () => {
+    const { plan } = translate(pairWith(nginxScript, undefined, { companion: declared }));
+    expect(plan?.offers).toEqual([{ check: 'check-chk', agent: 'systemd:nginx' }]);
+  });
+
+  it('is not reported for starting Keepalived once the cluster does not run it', () => {
+    const content = 'pidof nginx && systemctl start keepalived\n';
+    expect(codesOf(translate(pairWith(nginxScript, content)))).toContain('KP383');
+    const options = { manageServices: true, companion: declared };
+    expect(codesOf(translate(pairWith(nginxScript, content, options)))).not.toContain('KP383');
+  });
+
+  it('must have the name of a tracked vrrp_script in kp2pcm.yaml', () => {
+    const companion = companionOf('checks: { chk2: { service: nginx } }');
+    const { diagnostics } = translate(pairWith(nginxScript, undefined, { companion }));
+    expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'there is chk' }]);
+  });
+
+  it.each(['keepalived', 'keepalived.service', '-x', 'a b'])('cannot stand for the unit %s', (unit) => {
+    expect(codesOf(readCompanion(`checks: { chk: { service: "${unit}" } }`, 'kp2pcm.yaml'))).toEqual([
+      'KP433',
+    ]);
+  });
+});
+
+describe('kp2pcm init', () => {
+  const takeProposals = (input: TranslateInput) =>
+    companionOf((initCompanion(input).text ?? '').replace(/^# /gm, ''));
+
+  it.each([
+    [nginxScript, undefined, ['nginx']],
+    ['/opt/chk-nfs-ganesha.sh', undefined, ['nfs-ganesha']],
+    ['/opt/check.sh', 'if ! killall -0 squid; then\n  exit 1\nfi\n', ['squid']],
+    [nginxScript, 'systemctl is-active openresty\n', ['openresty']],
+    [nginxScript, 'pidof nginx && pidof haproxy\n', undefined],
+    ['/opt/check_disk.sh', undefined, undefined],
+  ])('proposes for %s with the content %j the services %j', (file, content, services) => {
+    expect(takeProposals(pairWith(file, content)).checks?.map(({ service }) => service)).toEqual(services);
+  });
+
+  it('proposes a service that replaces the check without --manage-services', () => {
+    const input = pairWith(nginxScript);
+    const translation = translate({ ...input, options: { companion: takeProposals(input) } });
+    expect(agentsOf(translation)).toContain('systemd:nginx');
+    expect(translation.plan?.resources.map(({ id }) => id)).not.toContain('check-chk');
+  });
+});
