@@ -48,6 +48,8 @@ export interface TranslateOptions {
   readonly vmac?: VmacKeeping;
   /** Whose resource agents the cluster uses; default: as in `earlierPlan`, else `standard`. */
   readonly agents?: AgentProfile;
+  /** Short, linear scripts for a first migration, in the standard profile; default: as in `earlierPlan`, else false. */
+  readonly plain?: boolean;
   /**
    * In the fast profile: whether each VIP has its own resource, or those of an instance share one; default: as in
    * `earlierPlan` or `former`, else `migrating`. Without `agents`, `migrating` and `list` select the fast profile.

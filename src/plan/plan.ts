@@ -385,6 +385,8 @@ export interface Plan {
   readonly release?: Release;
   /** Absent in plans of releases before 0.3.0, which count as `fast`. */
   readonly agents?: AgentProfile;
+  /** The plan is written as the short, linear scripts of `--plain`. Absent for the full scripts. */
+  readonly plain?: true;
   readonly nodes: readonly PlanNode[];
   readonly cluster: ClusterSettings;
   readonly instances: readonly PlanInstance[];
