@@ -56,7 +56,11 @@ export function substitute(line: MappedText, scope: DefinitionScope): Substitute
     const end = start + match[0].length;
     const at = mappedSpan(current, start, end);
     if (count >= limits.substitutionsPerLine || current.text.length > limits.expandedLineCharacters) {
-      diagnostics.push(selfReference(match[0], at));
+      const limit =
+        count >= limits.substitutionsPerLine
+          ? `${limits.substitutionsPerLine} definitions are substituted`
+          : `${limits.expandedLineCharacters} characters result from definitions`;
+      diagnostics.push(selfReference(line.text, scope.definitions, at) ?? lineTooLarge(limit, at));
       return { line: sliceMapped(current, 0, 0), following: [], diagnostics };
     }
     const name = match[1] ?? match[3] ?? '';
@@ -126,12 +130,50 @@ function replacementFor(
   return [value];
 }
 
-function selfReference(use: string, at: Span): Diagnostic {
+/** The error for a line whose definitions lead into a cycle. Undefined if there is no cycle. */
+export function selfReference(
+  line: string,
+  definitions: DefinitionScope['definitions'],
+  at: Span,
+): Diagnostic | undefined {
+  const name = findCycle(line, definitions);
+  if (name === undefined) return undefined;
   return report(readerFindings.definitionLoop, {
-    summary: `${use} refers to itself`,
+    summary: `\${${name}} refers to itself`,
     detail: 'A definition is expanded where it is used, so this one never ends.',
     at,
     help: 'give the inner value another name',
+  });
+}
+
+/** Returns a definition that the line uses, directly or through others, and that contains itself. */
+function findCycle(line: string, definitions: DefinitionScope['definitions']): string | undefined {
+  const everyUse = new RegExp(use, 'g');
+  const namesIn = (texts: readonly string[]) =>
+    texts.flatMap((text) => [...text.matchAll(everyUse)].map((match) => match[1] ?? match[3] ?? ''));
+  const states = new Map<string, 'open' | 'done'>();
+  // The search keeps its own stack, because a chain of definitions can be deeper than the call stack.
+  const path = [{ name: '', unvisited: namesIn([line]) }];
+  for (let top = path.at(-1); top; top = path.at(-1)) {
+    const name = top.unvisited.pop();
+    if (name === undefined) {
+      states.set(top.name, 'done');
+      path.pop();
+    } else if (states.get(name) === 'open') return name;
+    else if (!states.has(name)) {
+      states.set(name, 'open');
+      path.push({ name, unvisited: namesIn(definitions.get(name) ?? []) });
+    }
+  }
+  return undefined;
+}
+
+function lineTooLarge(limit: string, at: Span): Diagnostic {
+  return report(readerFindings.expansionTooLarge, {
+    summary: `the line becomes too large here: more than ${limit}`,
+    detail: 'This is a limit of kp2pcm. A line of Keepalived has room for 1023 bytes.',
+    at,
+    help: 'check for definitions that contain other definitions several times',
   });
 }
 

@@ -43,7 +43,7 @@ export const readerFindings = findings({
   lineTooLong: `KP031 warning: a line is longer than Keepalived’s buffer
     Keepalived reads 1023 bytes at a time: the rest of a longer line becomes another line, and its first word a keyword. kp2pcm reads it in the same way.`,
   expansionTooLarge: `KP032 error: the text becomes too large when it is expanded
-    Includes, definitions, ~SEQ and ~LST produce more text than any configuration needs.`,
+    Includes, definitions, ~SEQ and ~LST produce more text than any configuration needs, or are nested deeper. The message names the limit of kp2pcm that was reached.`,
   commentInsideWord: `KP035 warning: a comment sign inside a word cuts it
     From 1.3 on Keepalived starts a comment at every # and ! outside double quotes, also inside a word, and logs nothing: a password pa#ss is pa. If the sign belongs to the value, put the value in double quotes, on every node: both programs then read all of it.`,
   passwordCut: `KP056 warning: a comment sign cuts a password

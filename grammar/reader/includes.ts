@@ -121,7 +121,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const cursors: FileCursor[] = [];
   for (const found of paths) {
     if (open.includes(found) || open.length >= limits.nestedIncludes) {
-      diagnostics.push(loop(found, at));
+      diagnostics.push(open.includes(found) ? loop(found, at) : includesTooDeep(at));
       continue;
     }
     const content = files.read(found);
@@ -200,6 +200,15 @@ function notRead(keyword: string, path: string, content: Unread, at: Span): Diag
       'Keepalived logs it and continues; the content that the file has in production is missing from the translation.',
     at,
     help: copyTheTree,
+  });
+}
+
+function includesTooDeep(at: Span): Diagnostic {
+  return report(readerFindings.expansionTooLarge, {
+    summary: `includes are nested too deep here: ${limits.nestedIncludes} files are open already`,
+    detail: 'This is a limit of kp2pcm.',
+    at,
+    help: 'include the files from the main file, and check that no symbolic link leads back to an open file',
   });
 }
 

@@ -121,6 +121,8 @@ export const limits = {
   nestedBlocks: 64,
   nestedIncludes: 32,
   includedFiles: 4096,
+  /** Sequences and definitions of several lines within each other. */
+  nestedExpansions: 512,
   /** Keepalived substitutes until its buffer is full; nothing sensible substitutes this often in one line. */
   substitutionsPerLine: 512,
   expandedLineCharacters: 16_384,

@@ -7,7 +7,14 @@ import {
   type Span,
 } from '../source/diagnostic.ts';
 import { defaultRelease, isAtLeast, type Release } from '../source/release.ts';
-import { definitionOf, isSequence, parseSequence, type Round, substitute } from './definitions.ts';
+import {
+  definitionOf,
+  isSequence,
+  parseSequence,
+  type Round,
+  selfReference,
+  substitute,
+} from './definitions.ts';
 import {
   bracesBefore14,
   cutAtBrace,
@@ -260,7 +267,13 @@ class LineReader {
     if (!isSequence(line.text)) return false;
     if (!this.takesForm(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
-    const head = substitute(sliceMapped(line, 0, close), this.scope()).line.text;
+    const substituted = substitute(sliceMapped(line, 0, close), this.scope());
+    const error = substituted.diagnostics.find(({ severity }) => severity === 'error');
+    if (error) {
+      this.stopWith(error);
+      return true;
+    }
+    const head = substituted.line.text;
     const parsed = parseSequence(head + line.text.slice(close));
     if (typeof parsed === 'string') {
       const span = this.note('sequence', '~SEQ', false, line);
@@ -356,12 +369,19 @@ class LineReader {
   /** Before they are read: each may give many more. */
   private countExpanded(count: number, line: MappedText): void {
     this.expandedLines += count;
-    if (this.expandedLines > limits.expandedLines)
-      this.stopTooLarge(
-        line,
-        `${limits.expandedLines} lines come from definitions and sequences`,
-        'check the numbers of ~SEQ, and definitions that contain others several times',
-      );
+    // The supplies that are no files are definitions and sequences within each other.
+    const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
+    if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
+    // If a cycle has caused the growth, the cycle is the only error that is reported.
+    const cycle = selfReference(line.text, this.definitions, mappedSpan(line));
+    if (cycle) this.stopWith(cycle);
+    this.stopTooLarge(
+      line,
+      isTooDeep
+        ? `${limits.nestedExpansions} definitions and sequences are nested`
+        : `${limits.expandedLines} lines come from definitions and sequences`,
+      'check the numbers of ~SEQ, and definitions that contain others several times',
+    );
   }
 
   private stopTooLarge(line: MappedText, what: string, help: string): void {
@@ -372,7 +392,11 @@ class LineReader {
   }
 
   private stop(finding: Finding, line: MappedText, details: ReportDetails): void {
-    if (!this.stopped) this.diagnostics.push(report(finding, { at: mappedSpan(line), ...details }));
+    this.stopWith(report(finding, { at: mappedSpan(line), ...details }));
+  }
+
+  private stopWith(error: Diagnostic): void {
+    if (!this.stopped) this.diagnostics.push(error);
     this.stopped = true;
   }
 

@@ -72,7 +72,7 @@ describe('an expansion without end', () => {
     [
       'definitions that double the one before',
       `$A0=xxxxxxxx\n${times(40, (index) => `$A${index + 1}=\${A${index}}\${A${index}}\n`)}$A40\n`,
-      'KP020',
+      'KP032',
     ],
   ])('ends in an error: %s', (_what, text, code) => {
     const files = memoryTree({ 'lb1.conf': text });
