@@ -19,7 +19,6 @@ import {
   withAllServices,
   withTracked,
 } from '../keepalived/election.ts';
-import { dependedLinks } from '../keepalived/instances/interfaces.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type {
   StoppedCheck,
@@ -33,6 +32,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { modelLinks } from './link-model.ts';
 
 /** A block that entries may name. */
 interface Definition {
@@ -162,7 +162,7 @@ function memberOf(
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
-  const watched = watchedInterfaces(vrrp);
+  const { tracked: watched, untracked } = modelLinks(vrrp, release);
   // An interface that is monitored anyway stays a hard condition, whatever weight an entry gives it; an entry that names the
   // instance's own is there up to 1.4 only, where both are used.
   const isWatched = ({ kind, name }: TrackedObject) =>
@@ -185,24 +185,9 @@ function memberOf(
       .sort(),
     ...(sourceAddress.value && { sourceAddress: sourceAddress.value.value }),
     tracked: [...watched, ...entries],
+    ...(untracked.length > 0 && { untrackedLinks: untracked }),
     from: lines.flatMap((line) => line?.directive.span ?? []),
   };
-}
-
-/** Interfaces that Keepalived monitors by default: the instance's own, and those of its addresses, routes and rules. */
-function watchedInterfaces(vrrp: VrrpInstance): TrackedObject[] {
-  const { value, from: line = vrrp.directive } = vrrp.interface;
-  const own = vrrp.tracksOwnInterface.value && value !== undefined ? [{ name: value, from: line }] : [];
-  const found = groupedBy([...own, ...dependedLinks(vrrp)], ({ name }) => name);
-  // The loopback interface is always up.
-  found.delete('lo');
-  return [...found].map(([name, [{ from }]]) => ({
-    kind: 'interface',
-    name,
-    weight: 0,
-    reverse: false,
-    from: [from.directive.span],
-  }));
 }
 
 /** The track_* entries of an instance or a sync group, each with what defines it. */

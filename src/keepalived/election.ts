@@ -122,6 +122,8 @@ export interface ElectionMember {
   /** Primary address that it sends from, where the configuration tells it. */
   readonly sourceAddress?: bigint;
   readonly tracked: readonly TrackedObject[];
+  /** Interfaces that the instance uses, but tracks only if `tracked` or its sync group has an entry for them. */
+  readonly untrackedLinks?: readonly string[];
   /** Its block's first line, then the lines that decide. */
   readonly from: readonly Span[];
 }

@@ -3,7 +3,7 @@ import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { fatalProblems, parentProblem } from './fatal-problems.ts';
 import { readGlobals } from './global-settings.ts';
-import { checkInterfaceSettings, copiedInterfaces } from './instances/interfaces.ts';
+import { checkInterfaceSettings, checkUntrackedInterface, copiedInterfaces } from './instances/interfaces.ts';
 import { readSyncGroup, settleMembers, settleSyncGroups } from './instances/sync-group.ts';
 import { readVrrpInstance } from './instances/vrrp-instance.ts';
 import { readLvs } from './lvs/lvs-configuration.ts';
@@ -49,6 +49,7 @@ export function understand(
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);
       instances.push(instance);
+      checkUntrackedInterface(instance, log);
       const name = instance.virtualInterface?.name;
       if (name !== undefined) interfacesTaken.add(name);
     } else if (keyword === 'vrrp_sync_group')

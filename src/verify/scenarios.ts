@@ -37,7 +37,7 @@ export interface ScenarioWishes {
 export function chooseScenarios(groups: readonly ElectionGroup[], wishes: ScenarioWishes) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = wishes;
   const random = randomNumbers(seed);
-  const all = changesOf(groups);
+  const all = withoutRepeats([...changesOf(groups), ...changesOfUntrackedLinks(groups)]);
   const changes = wishes.changes === undefined ? all : shuffled(all, random).slice(0, wishes.changes);
   const alone = singles(changes);
   const two = pairs(changes);
@@ -61,11 +61,29 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
       .flatMap((member) => countedObjects(contender, member))
       .flatMap((object) => changesOfObject(contender.node, object)),
   );
-  // What several instances track changes once.
-  return [...new Map([...deaths, ...failures].map((change) => [JSON.stringify(change), change])).values()];
+  return withoutRepeats([...deaths, ...failures]);
 }
 
-function changesOfObject(node: string, { kind, name, weight, isNeverUp }: TrackedObject): Change[] {
+/** A link that Keepalived does not track fails too, so that a plan which reacts to it is noticed. */
+function changesOfUntrackedLinks(groups: readonly ElectionGroup[]): Change[] {
+  return groups
+    .flatMap((group) => group.contenders)
+    .flatMap(({ node, members }) =>
+      members
+        .flatMap(({ untrackedLinks = [] }) => untrackedLinks)
+        .flatMap((name) => changesOfObject(node, { kind: 'interface', name, weight: 0 })),
+    );
+}
+
+/** An object that several instances track changes once. */
+function withoutRepeats(changes: readonly Change[]): Change[] {
+  return [...new Map(changes.map((change) => [JSON.stringify(change), change])).values()];
+}
+
+function changesOfObject(
+  node: string,
+  { kind, name, weight, isNeverUp }: Pick<TrackedObject, 'kind' | 'name' | 'weight' | 'isNeverUp'>,
+): Change[] {
   if (isNeverUp) return [];
   const object = { kind, name };
   if (kind !== 'file')

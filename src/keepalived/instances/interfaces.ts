@@ -210,12 +210,17 @@ export function isOnMadeInterface({ device }: VirtualAddress, { interface: own }
 }
 
 /**
- * The interfaces, other than its own, whose loss puts an instance into FAULT without any track_interface: those of its addresses,
- * and of its routes and rules that are tracked. A nexthop's is not (measured with 2.2.7).
+ * The interfaces whose loss puts an instance into FAULT without any track_interface: those of its addresses, and of its routes
+ * and rules that are tracked. A nexthop's is not (measured with 2.2.7).
  */
-export function dependedLinks({ addresses, virtualRoutes, virtualRules }: VrrpInstance) {
+export function dependedLinks(instance: VrrpInstance) {
+  const { addresses, virtualRoutes, virtualRules } = instance;
   return [
-    ...addresses.map(({ device, noTrack, from }) => ({ tracked: !noTrack, names: [device], from })),
+    ...addresses.map((address) => ({
+      tracked: !address.noTrack,
+      names: [linkTrackedFor(address, instance)],
+      from: address.from,
+    })),
     ...virtualRoutes.map(({ device, tracked, from }) => ({ tracked, names: [device], from })),
     ...virtualRules.map(({ incomingInterface, outgoingInterface, tracked, from }) => ({
       tracked,
@@ -225,4 +230,29 @@ export function dependedLinks({ addresses, virtualRoutes, virtualRules }: VrrpIn
   ].flatMap(({ tracked, names, from }) =>
     names.flatMap((name) => (tracked && name !== undefined ? [{ name, from }] : [])),
   );
+}
+
+/** The link that Keepalived tracks because of an address, in addition to what `interface` tracks. */
+function linkTrackedFor({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
+  if (instance.tracksOwnInterface.value) return device;
+  const own = instance.interface.value;
+  if (instance.addressesTrackOwnInterface) return device ?? own;
+  return device === own || device === instance.virtualInterface?.name ? undefined : device;
+}
+
+/** Reports a dont_track_primary that has no effect, because an address, a route or a rule tracks the same interface. */
+export function checkUntrackedInterface(instance: VrrpInstance, log: ReadingLog): void {
+  const { from: line } = instance.tracksOwnInterface;
+  const cause = line && dependedLinks(instance).find(({ name }) => name === instance.interface.value);
+  if (!line || !cause) return;
+  const reason = /^virtual_ipaddress/.test(cause.from.keywords.at(-1) ?? '')
+    ? `from 2.0.0 to 2.0.19 Keepalived tracks ${cause.name} for each address on it`
+    : `Keepalived tracks ${cause.name} for a route or rule that names it`;
+  log.say(line, mistakeFindings.withoutEffect, {
+    fate: `It has no effect: ${reason}.`,
+    summary: `dont_track_primary has no effect: ${reason}`,
+    detail: `The VIPs leave a node on which ${cause.name} has no link. The translation does the same.`,
+    notes: [{ text: `this entry tracks ${cause.name}`, at: cause.from.directive.span }],
+    help: `if ${cause.name} is not to be tracked, add no_track to each such entry`,
+  });
 }

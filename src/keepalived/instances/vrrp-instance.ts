@@ -333,6 +333,8 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     advertIntervalMs: readAdvertInterval(facts),
     downTimerAdverts: strictly(downTimer, 3, facts),
     tracksOwnInterface: { value: !untracked, from: untracked },
+    /** True if an address on the own interface overrides dont_track_primary. Keepalived 2.0.20 has fixed that (vrrp.c). */
+    addressesTrackOwnInterface: !isAtLeast(log.release, '2.0.20'),
     ...readTrackLists(block, definitions, interfacesOf(block, log), log),
     virtualRoutes: entriesOf(block, 'virtual_routes').flatMap((entry) => readRoute(entry, context) ?? []),
     virtualRules: entriesOf(block, 'virtual_rules').flatMap((entry) => readRule(entry, context) ?? []),

@@ -1,0 +1,42 @@
+import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import type { TrackedObject } from '../keepalived/election.ts';
+import type { VrrpInstance } from '../keepalived/node-configuration.ts';
+import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
+
+/**
+ * Which interfaces of an instance Keepalived tracks without track_interface, and which ones it only uses.
+ *
+ * This follows vrrp_complete_instance in Keepalived's vrrp.c step by step. The mapping has its own answer (`dependedLinks`), and
+ * the two must stay separate: `verify` can only find a mistake of the mapping that the model does not share.
+ */
+export function modelLinks(
+  instance: VrrpInstance,
+  release: Release,
+): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
+  const trackingLines = new Map<string, BoundDirective | undefined>();
+  const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
+    // The loopback interface is always up. An interface that is tracked once stays tracked.
+    if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
+    trackingLines.set(name, isTracked ? line : undefined);
+  };
+  const { value: primary, from: primaryLine = instance.directive } = instance.interface;
+  const tracksPrimary = instance.tracksOwnInterface.value;
+  addInterface(primary, tracksPrimary, primaryLine);
+  const exemptsPrimary = !tracksPrimary && isAtLeast(release, '2.0.20');
+  for (const { device = primary, noTrack, from } of instance.addresses) {
+    const isOnPrimary = device === primary || device === instance.virtualInterface?.name;
+    addInterface(device, !noTrack && !(isOnPrimary && exemptsPrimary), from);
+  }
+  for (const route of instance.virtualRoutes) addInterface(route.device, route.tracked, route.from);
+  for (const rule of instance.virtualRules) {
+    addInterface(rule.incomingInterface, rule.tracked, rule.from);
+    addInterface(rule.outgoingInterface, rule.tracked, rule.from);
+  }
+  const links = [...trackingLines];
+  return {
+    tracked: links.flatMap(([name, line]): TrackedObject | [] =>
+      line ? { kind: 'interface', name, weight: 0, reverse: false, from: [line.directive.span] } : [],
+    ),
+    untracked: links.flatMap(([name, line]) => (line ? [] : name)),
+  };
+}

@@ -1,0 +1,61 @@
+import { describe, expect, it } from 'vitest';
+import type { Translation } from '../../src/translation.ts';
+import { Comparison } from '../../src/verify/compare.ts';
+import { PlacementModel } from '../../src/verify/placement-model.ts';
+import { chooseScenarios } from '../../src/verify/scenarios.ts';
+import { planNodes } from '../memory-tree.ts';
+import { untrackedLinkCases } from '../untracked-links.ts';
+import { vrrpPair } from '../vrrp-instance.ts';
+
+/** Whether the plan monitors eth0, and whether the model of Keepalived tracks it. */
+function tracksLink({ plan, elections }: Translation): {
+  plan: boolean | undefined;
+  model: boolean | undefined;
+} {
+  return {
+    plan: plan?.resources.some(
+      (resource) => resource.kind === 'primitive' && resource.attributes['interface'] === 'eth0',
+    ),
+    model: elections?.[0]?.contenders[0]?.members[0]?.tracked.some(({ name }) => name === 'eth0'),
+  };
+}
+
+// test/daemon/election/untracked-links.real.test.ts confirms these cases with two daemons.
+describe.each(untrackedLinkCases)('$name', ({ nodes, isTracked }) => {
+  it('is monitored by the plan and tracked by the model only if Keepalived tracks the link', () => {
+    expect(tracksLink(planNodes(nodes))).toEqual({ plan: isTracked, model: isTracked });
+  });
+
+  it('has a dont_track_primary that is exact only if it has an effect', () => {
+    const { plan, diagnostics } = planNodes(nodes);
+    const outcomes = plan.fates.filter(({ path }) => path.endsWith('/dont_track_primary'));
+    const expected = nodes.lb1.includes('dont_track_primary') ? [isTracked ? 'ignored' : 'exact'] : [];
+    expect([...new Set(outcomes.map(({ fate }) => fate))]).toEqual(expected);
+    expect(diagnostics.some(({ code }) => code === 'KP168')).toBe(expected.includes('ignored'));
+  });
+});
+
+// Source: vrrp_complete_instance of these releases.
+it.each([
+  ['1.4.5', false],
+  ['2.0.19', true],
+  ['2.0.20', false],
+] as const)('with Keepalived %s an address overrides dont_track_primary: %s', (keepalived, isTracked) => {
+  const translation = planNodes(vrrpPair({ lines: 'dont_track_primary' }), { keepalived });
+  expect(tracksLink(translation)).toEqual({ plan: isTracked, model: isTracked });
+});
+
+it('verify notices a plan that monitors a link which Keepalived does not track', async () => {
+  const right = planNodes(vrrpPair({ lines: 'dont_track_primary', addresses: ['192.0.2.1/24 dev eth0'] }));
+  const elections = right.elections ?? [];
+  const findDifferences = async ({ plan }: typeof right) => {
+    const subject = { plan, elections, diagnostics: [] };
+    const comparison = new Comparison(subject, new PlacementModel(subject));
+    await comparison.playAll(chooseScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
+    return comparison.result().differences.map(({ scenario }) => scenario);
+  };
+  expect(await findDifferences(right)).toEqual([]);
+  expect(await findDifferences(planNodes(vrrpPair()))).toContainEqual([
+    { kind: 'fails', node: 'lb1', object: { kind: 'interface', name: 'eth0' } },
+  ]);
+});
