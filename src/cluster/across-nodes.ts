@@ -2,7 +2,7 @@ import { type Diagnostic, type Note, placeKey, report, type Span } from '../../g
 import type { Release } from '../../grammar/source/release.ts';
 import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
-import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
+import type { NodeConfiguration, TrackLists, VrrpInstance } from '../keepalived/node-configuration.ts';
 import {
   argumentOf,
   argumentSpan,
@@ -13,8 +13,9 @@ import {
 import type { Setting } from '../keepalived/words/reading-log.ts';
 import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { effectOfSharedSource } from './cluster-nodes.ts';
-import type { FailoverCluster, FailoverInstance, Member } from './failover-cluster.ts';
+import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { findHealthyPriorities, type HealthyPriority } from './healthy-priorities.ts';
 
 export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
 
@@ -131,7 +132,7 @@ function tracking({ name, members }: FailoverInstance): Diagnostic[] {
 }
 
 /** Without weights the nodes of the lowest priority never preempt, so that nopreempt makes no difference there. */
-function idlePreemption({ name, members }: FailoverInstance): Diagnostic | undefined {
+function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Ranking): Diagnostic | undefined {
   if (members.some(hasWeight)) return undefined;
   const [highest, ...others] = [...members].sort(
     (a, b) => b.configured.priority.value - a.configured.priority.value,
@@ -175,11 +176,18 @@ function idlePreemption({ name, members }: FailoverInstance): Diagnostic | undef
   );
 }
 
-/** Whether something that the instance tracks may change its priority. */
-function hasWeight({ configured }: Member): boolean {
-  const { trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds } = configured;
-  const entries = [trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds].flat();
-  return entries.some(({ weight }) => weight !== 0);
+/** What the messages about the order of the nodes know of the weights. */
+interface Ranking {
+  readonly priorityOf: HealthyPriority;
+  readonly hasWeight: (member: Member) => boolean;
+}
+
+/** Whether something that the instance or its sync group tracks may change its priority. */
+function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGroup['syncGroups']): boolean {
+  const ownGroups = syncGroups.filter((group) => group.node === node).map((group) => group.configured);
+  const entriesOf = ({ trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds }: TrackLists) =>
+    [trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds].flat();
+  return [configured, ...ownGroups].flatMap(entriesOf).some(({ weight }) => weight !== 0);
 }
 
 /** Whether each node has a file of its own, as far as names and texts tell. */
@@ -315,7 +323,9 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
   // All files are read as one release.
   const { release } = first;
   const active = configurations.filter(({ instances }) => instances.length > 0);
-  const ofGroups = groups.flatMap(({ name, instances }) => {
+  const priorityOf = findHealthyPriorities(cluster);
+  const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
+    const ranking = { priorityOf, hasWeight: (member: Member) => tracksWithWeight(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
     const without = active.map(({ node }) => node).filter((node) => !nodes.has(node));
     return instances.flatMap((instance) =>
@@ -325,15 +335,15 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
         differingLists(instance, false, release),
         differingLists(instance, true, release),
         ...prefixes(instance),
-        equalPriorities(instance, release),
-        masters(instance),
+        equalPriorities(instance, release, ranking),
+        masters(instance, ranking),
         intervals(instance),
         missing(instance, without),
         names(instance),
         versions(instance),
         authentication(instance, configurations),
         ...tracking(instance),
-        idlePreemption(instance),
+        idlePreemption(instance, ranking),
       ].filter((found) => found !== undefined),
     );
   });
@@ -435,25 +445,40 @@ function prefixes({ addresses }: FailoverInstance): Diagnostic[] {
   });
 }
 
-/** The nodes of the highest priority. */
-function highest(members: readonly Member[]): readonly Member[] {
-  const top = Math.max(...members.map(({ configured }) => configured.priority.value));
-  return members.filter(({ configured }) => configured.priority.value === top);
+/** The nodes that have the highest priority while all nodes are healthy. */
+function highest(members: readonly Member[], priorityOf: HealthyPriority): readonly Member[] {
+  const top = Math.max(...members.map(priorityOf));
+  return members.filter((member) => priorityOf(member) === top);
 }
 
-function equalPriorities({ name, members }: FailoverInstance, release: Release): Diagnostic | undefined {
-  const top = highest(members);
-  if (top.length < 2) return undefined;
+/** A sentence with the advertised priorities. Empty if they are the priorities that the files show. */
+function explainWeights(members: readonly Member[], priorityOf: HealthyPriority): string {
+  if (members.every((member) => priorityOf(member) === member.configured.priority.value)) return '';
+  const priorities = members.map((member) => `${priorityOf(member)} on ${member.node}`);
+  return `While all checks succeed, their weights make the priority ${priorities.join(' and ')}. `;
+}
+
+function equalPriorities(
+  { name, members }: FailoverInstance,
+  release: Release,
+  ranking: Ranking,
+): Diagnostic | undefined {
+  const { priorityOf } = ranking;
+  const top = highest(members, priorityOf);
+  const [first, second] = top;
+  if (!first || !second) return undefined;
+  const written = first.configured.priority.value;
+  const isWrittenAlike = top.every(({ configured }) => configured.priority.value === written);
   return report(clusterFindings.equalPriorities, {
-    summary: `${name} has priority ${top[0]?.configured.priority.value} on ${nodesOf(top, ' and ')}`,
-    detail: `${displacing(top, release)}, and chooses the first node itself.`,
+    summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${nodesOf(top, ' and ')}`,
+    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${displacing(top, release, ranking)}, and chooses the first node itself.`,
     ...settings(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
 }
 
 /** What happens to the addresses when one of the nodes starts. */
-function displacing(equal: readonly Member[], release: Release): string {
+function displacing(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
     const from = ownersGiveWay(release) ? 'the other' : 'one with a lower source address';
@@ -463,9 +488,9 @@ function displacing(equal: readonly Member[], release: Release): string {
   return `The addresses stay where they are${until}; Pacemaker also leaves them there${until && ' until then'}`;
 }
 
-function masters({ name, members }: FailoverInstance): Diagnostic | undefined {
+function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): Diagnostic | undefined {
   const all = members.filter(({ configured }) => configured.state.value === 'MASTER');
-  const [[master, other], [top]] = [all, highest(members)];
+  const [[master, other], [top]] = [all, highest(members, priorityOf)];
   if (other)
     return report(clusterFindings.severalMasters, {
       summary: `${name} is MASTER on ${nodesOf(all, ' and ')}`,
@@ -474,12 +499,14 @@ function masters({ name, members }: FailoverInstance): Diagnostic | undefined {
       ...settings(all, 'state', ({ state }) => state),
       help: 'write state MASTER only on the node with the highest priority, or BACKUP on all',
     });
-  if (!master || !top || master.configured.priority.value === top.configured.priority.value) return undefined;
+  if (!master || !top || priorityOf(master) === priorityOf(top)) return undefined;
   return report(clusterFindings.masterNotHighest, {
     summary: `${name} is MASTER on ${master.node}, but ${top.node} has the higher priority`,
-    detail: top.configured.preempts.value
-      ? 'The highest priority takes the addresses; the translation follows the priorities.'
-      : `With nopreempt ${top.node} leaves the addresses where they are when it returns. The translation does the same, and otherwise follows the priorities.`,
+    detail: `${explainWeights([master, top], priorityOf)}${
+      top.configured.preempts.value
+        ? 'The highest priority takes the addresses; the translation follows the priorities.'
+        : `With nopreempt ${top.node} leaves the addresses where they are when it returns. The translation does the same, and otherwise follows the priorities.`
+    }`,
     ...settings([master, top], 'priority', ({ priority }) => priority),
     help: `if ${master.node} should have the addresses, give it the highest priority`,
   });

@@ -11,11 +11,11 @@ export const clusterFindings = findings({
   addressesDiffer: `KP204 warning: nodes list different addresses for one instance
     Up to 2.3.2 a node ignores an advert with other addresses than its own, so that both become master. Later releases accept it, and the master has only the addresses of its own list. Pacemaker runs the addresses of all lists, on one node.`,
   equalPriorities: `KP205 warning: nodes have equal priorities
-    With equal priorities the addresses stay where they are; if both nodes have them after a partition, the node with the higher source address keeps them. Pacemaker also leaves them, but chooses the first node itself: this can be another one than Keepalived’s. A weight can still make the priorities differ. A starting node takes the addresses only with state MASTER and priority 255 (up to 1.4 any priority); except with 2.0 to 2.3.2 it also needs the higher source address.`,
+    With equal priorities the addresses stay where they are; if both nodes have them after a partition, the node with the higher source address keeps them. Pacemaker also leaves them, but chooses the first node itself: this can be another one than Keepalived’s. The priorities are compared with the weights that count while all checks succeed; a failure can still make them differ. A starting node takes the addresses only with state MASTER and priority 255 (up to 1.4 any priority); except with 2.0 to 2.3.2 it also needs the higher source address.`,
   severalMasters: `KP206 note: more than one node has state MASTER
     The state only says how a node starts; the priorities decide the election.`,
   masterNotHighest: `KP207 warning: the node with state MASTER does not have the highest priority
-    The state only says how a node starts. The node with the highest priority takes the addresses, unless it has nopreempt and another node has them. The translation follows the priorities.`,
+    The state only says how a node starts. The node with the highest priority takes the addresses, unless it has nopreempt and another node has them. The translation follows the priorities. They are compared with the weights that count while all checks succeed.`,
   intervalsDiffer: `KP208 warning today: nodes use different advert_int values in VRRP version 2
     A node with VRRP version 2 drops adverts with an interval other than its own, so that both become master. Pacemaker has one timing for the whole cluster, based on the shortest interval.`,
   missingOnNode: `KP209 warning: an instance is missing on a node
@@ -36,6 +36,8 @@ export const clusterFindings = findings({
     Adverts go to the unicast peers, if there are any, else to the multicast group. A node that is not listed as a peer, or that expects multicast, does not receive them and also becomes master.`,
   wrongSource: `KP222 warning today: a node cannot have the source address of its adverts
     Several nodes have the same unicast_src_ip or mcast_src_ip, or a virtual address as unicast_src_ip. A node with unicast_peer that lacks the address logs \`entering FAULT state (src address not configured)\` and never takes over (Keepalived 2.1 and later). With multicast, and up to 2.0, the node that has the address drops the adverts of the others, and several can be master. The cluster does not use these addresses: after the migration the virtual addresses can move to each of the nodes.`,
+  peerIsOwnAddress: `KP223 warning today: a unicast peer is an address of the node itself
+    One instance of a file sends its adverts from an address, or has it as a VIP, and another line of the same file lists that address in unicast_peer. Usually the instance was copied from the file of the other node. Adverts to such a peer do not reach the other node, and an instance whose unicast_src_ip belongs to the other node stays in FAULT (Keepalived 2.1 and later). kp2pcm takes the addresses of Corosync’s links from these lines, so correct them before the migration.`,
   trackedOnSomeNodes: `KP216 warning today: a script is tracked on some nodes only
     A node that does not track a check takes and keeps the addresses whatever the result of the check is. The translation does the same: the rule applies only to the nodes that track it.`,
   nopreemptOnLowerNode: `KP218 note: nopreempt is only on the node that never preempts

@@ -1,5 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
+import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import { inTurn, nodesOf, onOneNode, placeOf, withoutCopies } from './across-nodes.ts';
@@ -11,6 +12,7 @@ import {
   type Member,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { findOwnPeers } from './own-peers.ts';
 
 /** Whether the adverts of each node can leave it, and reach all others. */
 export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
@@ -21,7 +23,13 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   const wrong = wrongSources(instances, configurations);
   const unsure = new Set(configuredIn({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
+  // An address owner has its VIPs permanently, so its peers may send adverts to them.
+  const owners = configuredIn({ instances }).filter(({ priority }) => priority.value === ownerPriority);
+  const fixed = new Set(
+    owners.flatMap(({ addresses }) => addresses.map(({ address }) => addressKey(address))),
+  );
   return [
+    ...configurations.flatMap((configuration) => findOwnPeers(configuration, unsure, fixed)),
     ...[...wrong.values()].map((sources) => wrongSource(sources, first.release)),
     ...instances.filter((instance) => !wrong.has(instance)).flatMap(notReached),
     ...(isWhole ? unknownPeers(configurations, unsure) : []),

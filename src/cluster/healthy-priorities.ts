@@ -1,0 +1,22 @@
+import { effectivePriority, usualConditions } from '../keepalived/election.ts';
+import { electionGroups } from './election-groups.ts';
+import type { FailoverCluster, Member } from './failover-cluster.ts';
+
+/** Returns the priority that a member advertises while all its checks succeed. */
+export type HealthyPriority = (member: Member) => number;
+
+/** Nodes rank by their priority plus the weights that count on a healthy node, not by the `priority` line alone. */
+export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority {
+  const entries = electionGroups(cluster).flatMap((group) =>
+    group.contenders.flatMap((contender) =>
+      contender.members.map((member) => {
+        const [instanceLine] = member.from;
+        return [instanceLine, effectivePriority(group, contender, member, usualConditions)] as const;
+      }),
+    ),
+  );
+  // Each node has its own span objects, even if several nodes read the same file.
+  const byInstanceLine = new Map(entries);
+  return ({ configured }) =>
+    byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;
+}

@@ -1,0 +1,84 @@
+import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
+import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
+import { addressKey, isLinkLocal } from '../keepalived/words/ip-address.ts';
+import { otherPeers } from './cluster-nodes.ts';
+import { clusterFindings } from './findings.ts';
+
+/** A line that gives an address to the node of its file. */
+interface OwnAddress {
+  readonly key: string;
+  readonly role: 'the source address' | 'a VIP';
+  readonly instance: VrrpInstance;
+  readonly from: BoundDirective;
+}
+
+/**
+ * Reports unicast peers that the same file uses as an address of the node itself.
+ *
+ * @param reported instances whose source address is the subject of another message
+ * @param fixed the keys of addresses that a node has permanently, even if they are VIPs too
+ */
+export function findOwnPeers(
+  { instances }: NodeConfiguration,
+  reported: ReadonlySet<VrrpInstance>,
+  fixed: ReadonlySet<string>,
+): Diagnostic[] {
+  const unreported = instances.filter((instance) => !reported.has(instance));
+  const ownAddresses = groupedBy(
+    unreported.flatMap((instance) => listOwnAddresses(instance, fixed)),
+    ({ key }) => key,
+  );
+  const conflicts = unreported.flatMap((instance) => {
+    const peers = otherPeers(instance);
+    const found = peers.flatMap((peer) => {
+      const [own] = ownAddresses.get(addressKey(peer.address)) ?? [];
+      // Each link has its own link-local addresses.
+      return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
+    });
+    // Some files list every node, their own included. That is harmless if a real peer remains and no source contradicts it.
+    const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
+    return listsAllNodes ? [] : found.slice(0, 1);
+  });
+  // Two instances with swapped addresses contradict each other. The message is about the later one.
+  const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
+  const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
+    const counterpart = byInstance.get(other);
+    return counterpart?.own.instance === instance && counterpart.place > place;
+  };
+  return conflicts
+    .filter(({ instance, own }, place) => !isReportedLater(instance, own, place))
+    .map(({ instance, peer, own }) =>
+      report(clusterFindings.peerIsOwnAddress, {
+        summary: `${peer.address.text} is a unicast peer of ${instance.name} and ${own.role} of ${own.instance.name} in the same file`,
+        detail:
+          own.role === 'a VIP'
+            ? 'Adverts to a VIP reach only the node that holds it. A node that receives no adverts becomes master too.'
+            : 'The address belongs either to this node or to its peer. One of the two instances therefore stays in FAULT, or its adverts do not reach the peer.',
+        after: 'The cluster does not use adverts, but Corosync’s addresses can come from these lines.',
+        at: peer.from.directive.span,
+        notes: [{ text: `${own.instance.name} has it here`, at: own.from.directive.span }],
+        help: 'write this node’s fixed address in unicast_src_ip and those of the other nodes in unicast_peer, in every instance',
+      }),
+    );
+}
+
+function listOwnAddresses(instance: VrrpInstance, fixed: ReadonlySet<string>): OwnAddress[] {
+  const { value: source, from } = instance.sourceAddress;
+  const sources: OwnAddress[] =
+    source && from ? [{ key: addressKey(source), role: 'the source address', instance, from }] : [];
+  return [
+    ...sources,
+    ...instance.addresses
+      .filter(({ address }) => !fixed.has(addressKey(address)))
+      .map(
+        (vip): OwnAddress => ({
+          key: addressKey(vip.address),
+          role: 'a VIP',
+          instance,
+          from: vip.from,
+        }),
+      ),
+  ];
+}
