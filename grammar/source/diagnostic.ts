@@ -105,8 +105,11 @@ export interface ReportDetails {
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
+/** The `after` of a fault that the translation keeps. */
+export const sameAfterMigration = 'After the migration it is the same.';
+
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
-  const { summary, after = 'After the migration it is the same.', at, notes, help, suggestion } = details;
+  const { summary, after = sameAfterMigration, at, notes, help, suggestion } = details;
   const isOfToday = finding.isOfToday || details.after !== undefined;
   const detail = isOfToday ? [details.detail, after].filter(Boolean).join(' ') : details.detail;
   return {

@@ -60,6 +60,8 @@ export const keepalivedFindings = findings({
     From 1.2.20 to 1.4.1 Keepalived removes a vrrp_sync_group that has only one instance, with a log message: its notify scripts never run. From 1.4.2 on it is kept.`,
   notRunToday: `KP158 warning today: Keepalived does not run this today
     Keepalived leaves out some checks, scripts and instances that look right, with a line in its log at most: so they may never have worked, and nobody may have noticed. kp2pcm translates what is written. The message says what happens now, what will happen after the migration, and what to do if that is not wanted.`,
+  checkDisabled: `KP170 warning today: a check names a program that cannot exist
+    The command of a vrrp_script or MISC_CHECK begins with a typographic quote, or its program has a no-break space or an invisible character in its name. From 2.0 on Keepalived looks the program up at its start, logs \`cannot be accessed\` or \`Cannot find script\`, and runs without the check. The translation leaves the check out too. A corrected check has never run, so try it with Keepalived before the migration.`,
   linkNotWatched: `KP175 note: the interface of an address is not monitored
     Up to 1.4 Keepalived monitors the interface of an instance and those in track_interface, but not one that is named only by dev of an address: the address stays on a node where this interface has no link. The translation does the same. From 2.0 on the instance goes to FAULT.`,
   conditionWithoutNode: `KP119 warning: no node’s name matches an @ condition
@@ -90,7 +92,7 @@ export const keepalivedFindings = findings({
     Keepalived logs it and uses these defaults: protocol UDP, scheduler wlc, forwarding method NAT, and 360 seconds of persistence for a service without a port. UDP is rarely intended.`,
   orderDependent: `KP133 warning: a keyword comes before the one that it needs
     The flags of a scheduler are used only after the line that names the scheduler, and those of the sorry server only after sorry_server. Keepalived reports the line and ignores it.`,
-  checkerDropped: `KP134 warning: a checker is ignored
+  checkerDropped: `KP134 warning today: a checker is ignored
     Keepalived ignores a checker that cannot work: an HTTP or SSL check without a url, a url without a path, a command check without a command, a file or BFD check whose object is not defined before, a link-local address without bind_if. The real server is then up without this check.`,
   serverCrash: `KP135 error: Keepalived crashes at this line
     virtual_server group and virtual_server fwmark need another word, and a first server with an invalid address needs an opening brace, so that its block can be skipped. If these are missing, Keepalived 2.2 ends with a segmentation fault.`,

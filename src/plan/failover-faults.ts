@@ -18,7 +18,7 @@ export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 
 /** Two masters are worse than a node that can never take over, and that is worse than a check that moves nothing. */
 const rankOf = ({ code }: Diagnostic) =>
-  /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|358)$/.test(code) ? 1 : 2;
+  /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** What the messages say about today's failover, the worst first. */
 export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFault[] {
@@ -26,7 +26,8 @@ export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFaul
   return faultsOnce(found)
     .sort((one, other) => rankOf(one) - rankOf(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      summary,
+      // The report makes a statement of the summary.
+      summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
       detail,
       ...(help !== undefined && { help }),
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? placeOf(place) : [])),

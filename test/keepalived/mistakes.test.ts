@@ -23,7 +23,8 @@ describe('a mistake of which it is certain what was meant', () => {
   it.each(withSuggestion)(
     '%s: is said once, at its words, and is gone with the suggestion',
     (_, text, code, words) => {
-      const found = said(text);
+      // KP170 is about the check that the mistake disables: dead-checks.test.ts.
+      const found = said(text).filter((mistake) => mistake.code !== 'KP170');
       expect(found.map((mistake) => mistake.code)).toEqual([code]);
       const [diagnostic] = found;
       expect(marked(text, diagnostic?.at)).toBe(words);

@@ -66,7 +66,7 @@ function readNotifyLine(
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;
     const detail =
       'The word after the command line is the user that runs it; if there is no such user Keepalived drops the script.';
-    reportUnquoted(line, { argv, rest }, [summary, detail], log);
+    reportUnquoted(line, { argv, rest }, { summary, detail }, log);
   }
   return { argv, user: group === undefined ? { user } : { user, group }, from: line };
 }

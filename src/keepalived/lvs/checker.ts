@@ -1,6 +1,11 @@
 import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
-import { readCheckCommand, readUser, splitScriptWords } from '../tracking/vrrp-script.ts';
+import {
+  readCheckCommand,
+  readUser,
+  reportDisabledCheck,
+  splitScriptWords,
+} from '../tracking/vrrp-script.ts';
 import {
   argumentOf,
   argumentsOf,
@@ -429,12 +434,17 @@ function readQuestion(block: BoundDirective, log: ReadingLog) {
   return { recordType, name: name ?? '' };
 }
 
-function readMiscCheck(block: BoundDirective, { defaults, scriptUser, log }: CheckerContext) {
-  const argv = log.last<readonly string[]>(block, 'misc_path', [], (bound) => {
+function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUser, log }: CheckerContext) {
+  const { value: argv, from: line = block } = log.last<readonly string[]>(block, 'misc_path', [], (bound) => {
     const command = readCheckCommand(bound, 'MISC_CHECK', log);
     return command.length > 0 ? { value: command } : { problem: 'not a valid command' };
-  }).value;
+  });
   if (argv.length === 0) return dropChecker(block, 'it has no misc_path with a command', log);
+  const lost = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
+  if (reportDisabledCheck(line, argv[0] ?? '', lost, log)) {
+    log.ignore(block, 'Keepalived finds no program of this name, and removes the checker.');
+    return undefined;
+  }
   return {
     kind: 'MISC_CHECK' as const,
     directive: block,

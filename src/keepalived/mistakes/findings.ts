@@ -22,9 +22,9 @@ export const mistakeFindings = findings({
     VRRP passwords have at most 8 bytes: Keepalived cuts a longer auth_pass with a log message, and ignores what follows a space. Quotes other than " are part of the password. Nodes compare only what is left: two long passwords with the same first 8 bytes match. Pacemaker does not need the password.`,
   shellSyntax: `KP162 warning: a command needs a shell, but Keepalived uses none
     Keepalived splits a script string into words and runs the first one with the others as arguments, also |, &&, ;, >, $( ) and the like. If the program ignores them, the check tests something else than intended; if not, it always fails. If the first word contains them or is a shell keyword such as if, Keepalived finds no such program and disables the script: the check has no effect. Put the line into a script file, or write: /bin/sh -c '…'.`,
-  trackedTooEarly: `KP163 warning: something is tracked before it is defined
+  trackedTooEarly: `KP163 warning today: something is tracked before it is defined
     Keepalived looks up a tracked name while it reads the track block. It does not see a definition further down: it ignores the entry with a log message, and the instance runs without this check. Move the definition above the instance.`,
-  trackedNameMisspelt: `KP164 warning: a tracked name is not defined, but a similar one is
+  trackedNameMisspelt: `KP164 warning today: a tracked name is not defined, but a similar one is
     Keepalived ignores an entry whose name it does not find, with a log message, and the instance runs without this check. The name is probably misspelt.`,
   scriptSecurity: `KP165 note: scripts run without script security
     Without enable_script_security Keepalived logs \`SECURITY VIOLATION - scripts are being executed but script_security not enabled\` and runs every script, even one that users other than root can write to. Nothing else changes. Pacemaker runs the scripts as root: make sure that only root can write to them and to their directories.`,

@@ -4,6 +4,7 @@ import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
 import { mistakeFindings } from './findings.ts';
 import { foreignSigns, mergeConflicts } from './foreign-text.ts';
 import { addressMistakes, instanceMistakes, passwordMistakes, secondNodes } from './instances.ts';
+import { findLostCheckers } from './lost-checkers.ts';
 import { scriptAccount, scriptMistakes, trackingMistakes, untrackedScripts } from './scripts.ts';
 
 /**
@@ -23,6 +24,7 @@ export function mistakesIn(written: ConfigurationAst, configuration: NodeConfigu
     scriptMistakes(inUse, release),
     scriptAccount(configuration, idle),
     trackingMistakes(directives),
+    findLostCheckers(directives),
     addressMistakes(directives),
     ...instances.map(instanceMistakes),
     ...syncGroups.map((group) => onlyMember(group, names)),

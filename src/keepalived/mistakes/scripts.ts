@@ -1,5 +1,5 @@
 import { similarWord } from '../../../grammar/directives/index.ts';
-import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
@@ -50,6 +50,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
       : isNoProgram(command, release)
         ? `Keepalived finds no program called ${command}, and disables the script: a check has no effect, and a notify script never runs.`
         : `Keepalived runs ${command} and gives it '${part}' as an argument.`,
+    after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
     at: word.span,
     help: 'put the line into a script file, or let a shell run it',
     suggestion,

@@ -1,5 +1,7 @@
+import { type ReportDetails, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
+import { hasCommandPassword } from '../secrets.ts';
 import {
   argumentOf,
   argumentSpan,
@@ -163,6 +165,31 @@ export function isNoProgram(command: string, release: Release): boolean {
   return isAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
 }
 
+/** A typographic quote at the start, or a no-break or invisible character, as text copied from a web page has them. */
+const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
+
+/**
+ * Whether Keepalived disables a check because its program cannot exist. A cause that no other message of today's failover
+ * names is reported here.
+ *
+ * @param summary says which check is lost
+ */
+export function reportDisabledCheck(
+  line: BoundDirective,
+  command: string,
+  summary: string,
+  log: ReadingLog,
+): boolean {
+  if (isNoProgram(command, log.release)) return true;
+  if (!isAtLeast(log.release, '2.0.0') || !copiedSigns.test(command)) return false;
+  log.say(line, keepalivedFindings.checkDisabled, {
+    summary,
+    detail: `Keepalived finds no program called ${command.split(/\s/, 1)[0]}${/\s/.test(command) ? '…' : ''} and disables the check.`,
+    help: 'type the command again with straight quotes and plain spaces, and try the check with Keepalived first',
+  });
+  return true;
+}
+
 /** `</path` runs nothing: /bin/sh opens the file. The path must follow in the same word. */
 export function openedPath(command: string): string | undefined {
   return /^<[ \t]*(\/.*)$/s.exec(command)?.[1];
@@ -196,7 +223,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   const intervalMs = log.last(block, 'interval', 1000, readInterval).value;
   const timeoutMs = log.last(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
-  const isDisabled = isNoProgram(command, log.release);
+  const isDisabled = reportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
   if (isDisabled)
     log.ignore(block, 'Keepalived finds no program of this name, and disables the script: it has no effect.');
   const initFail = log.flag(block, 'init_fail');
@@ -213,6 +240,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
       summary: `vrrp_script ${name} may have been disabled: the path of ${command} has a symbolic link`,
       detail:
         'From 2.3.0 on Keepalived disables a script that runs as root if a directory of its path is a link, as /bin usually is.',
+      after: 'After the migration the check runs.',
       help: `write /usr${command}, if the file is there`,
     });
   }
@@ -265,7 +293,7 @@ function readCommands(block: BoundDirective, name: string, log: ReadingLog): rea
 export function reportUnquoted(
   line: BoundDirective,
   { argv, rest }: ScriptCall,
-  [summary, detail]: readonly [string, string],
+  message: Pick<ReportDetails, 'summary' | 'detail' | 'after'>,
   log: ReadingLog,
 ): void {
   const { words } = line.directive;
@@ -277,8 +305,7 @@ export function reportUnquoted(
   const arePlain = command.every((word) => !/["'\\]/.test(word) && !(needsShell && /\s/.test(word)));
   const whole = command.map((word) => (/^\S+$/.test(word) ? word : `'${word}'`)).join(' ');
   log.say(line, keepalivedFindings.scriptArguments, {
-    summary,
-    detail,
+    ...message,
     ...(surplus && { at: surplus.span }),
     help: needsShell
       ? 'put the command into a script file, or let a shell run all of it'
@@ -294,8 +321,14 @@ export function reportUnquoted(
 export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
   const call = readScriptCall(line.directive.text, log.release);
   const { argv, rest } = call;
-  const detail = `Keepalived drops '${rest.join(' ')}': only the first word after ${line.directive.words[0].value} is the command line.`;
-  if (rest.length > 0) reportUnquoted(line, call, [`${owner} runs only ${argv.join(' ')}`, detail], log);
+  // The message reaches the report, which must not show a password that the plan does not need.
+  const dropped = hasCommandPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
+  const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
+  // A check that is disabled does not run at all, which another message says.
+  const after =
+    copiedSigns.test(argv[0] ?? '') && isAtLeast(log.release, '2.0.0') ? undefined : sameAfterMigration;
+  if (rest.length > 0)
+    reportUnquoted(line, call, { summary: `${owner} runs only ${argv.join(' ')}`, detail, after }, log);
   return argv;
 }
 

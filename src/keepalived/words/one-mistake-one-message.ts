@@ -224,7 +224,9 @@ function overlap(one: Span, other: Span): boolean {
 
 function withOther(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return withSuggestion(one, other);
-  return fatal.has(one.code) ? withReason(one, other) : withConsequence(one, other);
+  if (fatal.has(one.code)) return withReason(one, other);
+  // A fault of today's failover must reach the report, whichever message says it.
+  return { ...withConsequence(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 
 function withSuggestion(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
