@@ -4,6 +4,7 @@ import { clusterFindings } from '../cluster/findings.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
+import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
@@ -57,6 +58,7 @@ const stages = [
   clusterFindings,
   companionFindings,
   pacemakerFindings,
+  profileFindings,
   verifyFindings,
   useFindings,
 ];

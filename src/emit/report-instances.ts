@@ -1,7 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { displayWidth } from '../diagnostics/render-human.ts';
 import { contentsOf, primitivesIn } from '../plan/contents.ts';
-import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../plan/failover-time.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { usualNode, usualNodes, usualRanking } from '../verify/placement-model.ts';
@@ -93,42 +92,12 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
   return `Keepalived's priority${groups.join(',')}`;
 }
 
-/** What a move costs that no node has to notice: the addresses that stay up, and those that are away; null without any. */
-export function reportMoves(plan: Plan) {
-  const { addresses, migrating, primitives } = contentsOf(plan);
-  if (addresses.length === 0) return null;
-  const away = addresses.filter(({ resource }) => !migrating.has(resource));
-  return {
-    staying: away.length < addresses.length,
-    hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
-    away: listOf(away.map(({ address }) => address)),
-  };
-}
-
 /** Addresses that get no placeholder while Keepalived starts again. */
 export function silentAddresses(plan: Plan): string {
   const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
     byInterface ? address : [],
   );
   return listOf([...new Set(silent)]);
-}
-
-/** How long a failover takes until all addresses are up, and how much of it is due to resources that start one by one. */
-export function reportFailover({ cluster, instances }: Pick<Plan, 'cluster' | 'instances'>) {
-  const { tokenMs, failoverMs, fencing } = cluster;
-  const laterMs = failoverMs - tokenMs * tokenFactor - restMs;
-  const before = groupedBy(instances, (instance) => secondsInWords(instance.failoverMs));
-  const times = [...before].map(([time, own]) =>
-    before.size === 1 ? time : `${time} for ${listOf(own.map(({ group }) => group))}`,
-  );
-  return {
-    after: secondsInWords(failoverMs),
-    /** Empty where nobody notices. */
-    later: laterMs < 250 ? '' : secondsInWords(laterMs),
-    pause: secondsInWords(Math.floor((tokenMs * pauseFactor) / 100) * 100),
-    isFenced: fencing === 'devices',
-    before: times.join(', '),
-  };
 }
 
 /**

@@ -13,6 +13,7 @@ import type { Artefact } from '../translation.ts';
 import { usualNode } from '../verify/placement-model.ts';
 import { renderTemplate } from './render.ts';
 import { reportChecks } from './report-checks.ts';
+import { reportDowntime } from './report-downtime.ts';
 import {
   fatesInWords,
   filesInWords,
@@ -21,13 +22,12 @@ import {
   manualFatesWithoutStep,
   reportApproximations,
 } from './report-fates.ts';
+import { reportInstalled } from './report-installed.ts';
 import {
   clusterShape,
   drawCluster,
   listOf,
-  reportFailover,
   reportInstances,
-  reportMoves,
   scoresInWords,
   signsIn,
   silentAddresses,
@@ -144,6 +144,8 @@ function reportView(plan: Plan) {
   const drawing = drawCluster(plan);
   const isToldThere = (fate: Fate) => notifyScripts.length > 0 && isOfNotifyScript(fate);
   const withoutScripts = fates.filter((fate) => !isToldThere(fate));
+  const differs = groupFates(withoutScripts, 'approximate');
+  const approximations = reportApproximations(plan);
   const others = fates.filter((fate) => !isMissingInclude(fate));
   return {
     planId: plan.planId,
@@ -164,7 +166,8 @@ function reportView(plan: Plan) {
     signs: signsIn(drawing),
     scores: scoresInWords(plan),
     silent: silentAddresses(plan),
-    moves: reportMoves(plan),
+    downtime: reportDowntime(plan),
+    installed: reportInstalled(plan),
     ...decisions(plan),
     instances: reportInstances(plan),
     checks: reportChecks(plan),
@@ -172,12 +175,12 @@ function reportView(plan: Plan) {
     exampleCall: exampleCall(plan),
     notifyDiffers: groupFates(fates.filter(isToldThere), 'approximate'),
     balancing: reportBalancing(plan),
-    differs: groupFates(withoutScripts, 'approximate'),
-    approximations: reportApproximations(plan),
+    differs,
+    approximations,
+    hasDifferences: differs.length + approximations.length > 0,
     unknown: groupFates(others, 'unknown'),
     ignored: groupFates(others, 'ignored'),
     fates: fatesInWords(plan),
-    failover: reportFailover(plan),
     ...quorumAndFencing(plan),
     files: files
       .filter((file) => !isAgent(file))

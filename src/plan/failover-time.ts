@@ -16,6 +16,9 @@ export const tokenFactor = 2.2;
 export const restMs = 250;
 export const pauseFactor = 2;
 
+/** Without transition-delay, Pacemaker's controller waits this long in about half of the failovers. */
+export const schedulerPauseMs = 1000;
+
 /** `3.6 s`; a failover time is not known more exactly. */
 export function secondsInWords(milliseconds: number): string {
   return `${Math.round(milliseconds / 100) / 10} s`;

@@ -329,12 +329,20 @@ export interface PlanInstanceNode {
   readonly score: number;
 }
 
+/** Estimates for the VIP that is down longest, in milliseconds. They do not include fencing or services. */
+export interface Downtime {
+  readonly plannedMoveMs: number;
+  readonly nodeFailureMs: number;
+}
+
 export interface ClusterSettings {
   readonly name: string;
   /** Corosync's totem token in milliseconds; token_coefficient is always 0. */
   readonly tokenMs: number;
   /** Expected time from an unexpected node failure until another node has the address, in milliseconds. */
   readonly failoverMs: number;
+  /** This configuration with Keepalived and with each profile. Absent in plans of releases before 0.3.0. */
+  readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   readonly fencing: 'none' | 'devices';
   readonly origins: {

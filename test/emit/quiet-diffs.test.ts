@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { quietDiffs } from '../tools/quiet-diffs.ts';
 
 test.each([
-  ['a comment', 0],
+  // The report names the line that needs the agent for checks.
+  ['a comment', 1],
   ['another priority', 6],
   ['a further address, on both nodes', 25],
 ])('%s changes no more than %d lines of the scripts and the report', (change, most) => {

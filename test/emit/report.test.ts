@@ -15,6 +15,8 @@ const headings = [
   '# From Keepalived to Pacemaker',
   '## To decide, and to do after the migration',
   '## Cluster layout',
+  '## Downtime',
+  '## What changes on the nodes',
   '## Before the migration',
   '## Run, check, go back',
   '## After the migration',
@@ -22,7 +24,6 @@ const headings = [
   '## Health checks',
   '## Differences from Keepalived',
   '## Quorum and fencing',
-  '## Files on the nodes',
   '## Every directive',
 ];
 
@@ -391,7 +392,7 @@ describe('the first page', () => {
     ['notify_stop /bin/down\nnotify_fault /bin/down', undefined],
   ])('warns of a notify_backup that is not all: with %j', (more, said) => {
     const text = firstPageOf(planNodes(vrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan);
-    if (said === undefined) expect(text).not.toContain('notify_backup');
+    if (said === undefined) expect(text).not.toContain('Stop in every state');
     else expect(text).toContain(said);
   });
 });

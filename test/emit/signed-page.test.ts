@@ -16,9 +16,8 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
   const { plan } = planNodes(vrrpPair({ addresses }), { addresses: 'single' });
   const time = secondsInWords(plan.cluster.failoverMs);
   expect(time).not.toBe(secondsInWords(before.cluster.failoverMs));
-  expect(textOf(plan)).toContain(
-    `elsewhere in about ${time}. That includes 1.4 s because the addresses of a group start one after the other. Keepalived took up to 3.6 s.`,
-  );
+  expect(textOf(plan)).toMatch(new RegExp(`this plan.* \\| up to ${time} \\|$`, 'm'));
+  expect(textOf(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
   expect(emitScripts(plan, ['migrate.sh'])[0]?.text).toContain(`are up elsewhere in about ${time}\n`);
   expect(summaryOf(before, plan, comparePlans(before, plan)).join(' ')).toContain(
     `are up elsewhere in about ${time}; it was`,
@@ -26,11 +25,9 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
 });
 
 test('nothing says that addresses are away at a planned move, unless they are', () => {
-  const moves = (plan: Plan) => /^\*\*When the addresses move.*/m.exec(textOf(plan))?.[0];
-  expect(moves(planNodes(vrrpPair()).plan)).not.toMatch(/away|\d s\b/);
-  expect(moves(planNodes(vrrpPair(), { addresses: 'single' }).plan)).toMatch(
-    /they are away for .*: 192\.0\.2\.1\.$/,
-  );
+  const moves = (plan: Plan) => /this plan.*? \| (.+?) \|/.exec(textOf(plan))?.[1];
+  expect(moves(planNodes(vrrpPair()).plan)).toBe('none');
+  expect(moves(planNodes(vrrpPair(), { addresses: 'single' }).plan)).toMatch(/^0\.\d s$/);
 });
 
 test('the later way back needs what the page says, and each step of migrate.sh has a line for the night', () => {

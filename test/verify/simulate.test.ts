@@ -41,7 +41,7 @@ test('each event has what both do, in which time, and why', () => {
       [
         "lb2 fails",
         "moves the addresses to lb1 within 3.6 s: lb1 has 150 − 60 = 90, lb2 is off",
-        "moves the addresses to lb1 in about 4 s: lb1 has 1150 − 60 = 1090, lb2 is off",
+        "moves the addresses to lb1 in about 4.4 s: lb1 has 1150 − 60 = 1090, lb2 is off",
       ],
       [
         "eth0 of lb1 goes down",

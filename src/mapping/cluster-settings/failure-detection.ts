@@ -1,19 +1,20 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
-import { masterDownMs as masterDownOf } from '../../keepalived/election.ts';
+import { masterDownMs as masterDownOf, skewMs } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
-import type { Property } from '../../plan/plan.ts';
-import { agentOfAddress, distributionAgent } from '../addresses/address-agent.ts';
-import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
+import type { Downtime, Property } from '../../plan/plan.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
 import { isPlain } from '../addresses/virtual-address.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { estimateDowntime, nodeFailureMs } from './downtime.ts';
 import { isFenced } from './fencing-and-quorum.ts';
+import { warnOfStandardProfile } from './profile-warnings.ts';
 
 const name = 'failure-detection';
 
@@ -24,7 +25,7 @@ export const failureDetection: Rule = {
     const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
     const told = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseToken(context, failoverMs);
-    const afterMs = expectedFailoverMs(tokenMs, context.groups);
+    const afterMs = nodeFailureMs(tokenMs, context.groups);
     const lines = context.groups
       .flatMap(({ source }) => configuredIn(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
@@ -33,9 +34,19 @@ export const failureDetection: Rule = {
     const fidelity = slower ? 'approximate' : 'equivalent';
     const chosen = reason ? `${reason}; ` : '';
     const why = `${chosen}Keepalived took up to ${secondsInWords(failoverMs)} to take over the addresses of a failed node; with this token they are up elsewhere after about ${secondsInWords(afterMs)}`;
+    const isFast = chooseProfile(context.options) === 'fast';
     return {
-      cluster: { tokenMs, failoverMs: afterMs, origins: { token: originOf(name, fidelity, why, lines) } },
-      properties: chooseProfile(context.options) === 'fast' ? [transitionDelay] : [],
+      cluster: {
+        tokenMs,
+        failoverMs: afterMs,
+        downtime: {
+          keepalived: keepalivedDowntime(context.groups),
+          standard: estimateDowntime(context, 'standard', tokenMs),
+          fast: estimateDowntime(context, 'fast', tokenMs),
+        },
+        origins: { token: originOf(name, fidelity, why, lines) },
+      },
+      properties: isFast ? [transitionDelay] : [],
       fates: timerFates(context, fidelity, tokenMs),
       diagnostics: [
         ...(slower && !reason ? [slowerThanBefore(failoverMs, afterMs, lines[0])] : []),
@@ -48,7 +59,9 @@ export const failureDetection: Rule = {
               }),
             ]
           : []),
-        ...context.groups.flatMap((group) => lateAddresses(group, tokenMs)),
+        ...(isFast
+          ? context.groups.flatMap((group) => lateAddresses(group, tokenMs))
+          : warnOfStandardProfile(context, tokenMs, (group) => keepalivedDowntime([group]))),
       ],
     };
   },
@@ -127,9 +140,9 @@ function timerFates(
 const unnoticedMs = 2000;
 
 function lateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
-  const lastMs = expectedFailoverMs(tokenMs, [group]);
+  const lastMs = nodeFailureMs(tokenMs, [group]);
   const first = group.addresses[0];
-  const firstMs = first ? expectedFailoverMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
+  const firstMs = first ? nodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= unnoticedMs) return [];
   return report(pacemakerFindings.lateAddresses, {
     summary: `after a node failure the last of the ${group.addresses.length} addresses of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
@@ -154,13 +167,25 @@ function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirectiv
 const shortestTokenMs = 400;
 
 /** Keepalived's time from an unexpected failure of the master to the takeover by this node. */
-function masterDownMs({ advertIntervalMs, downTimerAdverts, priority, version }: VrrpInstance): number {
-  const timers = {
+function masterDownMs(backup: VrrpInstance): number {
+  return Math.round(masterDownOf(timersOf(backup), backup.priority.value));
+}
+
+function timersOf({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance) {
+  return {
     version: version.value,
     advertIntervalMs: advertIntervalMs.value,
     downTimerAdverts: downTimerAdverts.value,
   };
-  return Math.round(masterDownOf(timers, priority.value));
+}
+
+/** A master that stops says so in its last advert. Its backup then waits only for the skew time. */
+function keepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
+  const skewOf = (backup: VrrpInstance) => Math.round(skewMs(timersOf(backup), backup.priority.value));
+  return {
+    plannedMoveMs: Math.max(...groups.map((group) => fastestBackup(group, skewOf))),
+    nodeFailureMs: Math.max(...groups.map(keepalivedFailoverMs)),
+  };
 }
 
 /** The longest that Keepalived's own takeover of a group takes: that of its fastest backup. */
@@ -196,27 +221,3 @@ function tokenFor(groups: readonly MovingGroup[]): number {
 }
 
 const tokenStepMs = 50;
-
-/** What to expect of a token, until all addresses of every group are up: a group starts them one after the other. */
-function expectedFailoverMs(tokenMs: number, groups: readonly MovingGroup[]): number {
-  const further = groups.map((group) => {
-    const starts = [
-      ...new Map(group.addresses.map((address) => [address.id, startMs(address, group)])).values(),
-    ];
-    return starts.reduce((sum, timeMs) => sum + timeMs, 0) - startOfOneMs;
-  });
-  return Math.round(tokenMs * tokenFactor + restMs + Math.max(0, ...further));
-}
-
-/** The rest above includes one. */
-const startOfOneMs = 100;
-
-/** How long an agent takes to start an address (measured). With -nodad the kernel first checks for duplicates. */
-function startMs(
-  { address: { first: address }, byInterface, isListed }: MovingAddress,
-  group: MovingGroup,
-): number {
-  if (isListed) return startOfOneMs;
-  if (address.address.family === 'ipv6' && address.unusual.includes('-nodad')) return 2000;
-  return agentOfAddress(address, byInterface, group).agent === distributionAgent ? 500 : startOfOneMs;
-}

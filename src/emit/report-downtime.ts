@@ -1,0 +1,47 @@
+import { contentsOf, primitivesIn, profileOf } from '../plan/contents.ts';
+import { pauseFactor, secondsInWords } from '../plan/failover-time.ts';
+import type { Plan } from '../plan/plan.ts';
+import { listOf } from './report-instances.ts';
+
+/** The fields of the report's section about downtime. A plan of an earlier release has figures for itself only. */
+export function reportDowntime(plan: Plan) {
+  const { tokenMs, failoverMs, fencing, downtime } = plan.cluster;
+  const { primitives, migrating } = contentsOf(plan);
+  const names = {
+    keepalived: 'Keepalived',
+    standard: '`--agents standard`',
+    fast: '`--agents fast`',
+  } as const;
+  const rows = (['keepalived', 'standard', 'fast'] as const).flatMap((name) => {
+    if (!downtime) return [];
+    const { plannedMoveMs, nodeFailureMs } = downtime[name];
+    return {
+      name: names[name],
+      isThisPlan: name === profileOf(plan),
+      plannedMove: plannedMoveMs === 0 ? 'none' : secondsInWords(Math.max(100, plannedMoveMs)),
+      nodeFailure: secondsInWords(nodeFailureMs),
+    };
+  });
+  return {
+    rows,
+    nodeFailure: secondsInWords(failoverMs),
+    pause: secondsInWords(Math.floor((tokenMs * pauseFactor) / 100) * 100),
+    isFenced: fencing === 'devices',
+    awaited: listOf(awaitedResources(plan)),
+    migrates: migrating.size > 0,
+    hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
+  };
+}
+
+/** Services that start before a VIP of their group, and databases whose promotion a VIP waits for. */
+function awaitedResources(plan: Plan): string[] {
+  const { services } = contentsOf(plan);
+  const before = plan.instances.flatMap(({ group, addresses }) => {
+    const members = primitivesIn(plan, group);
+    const first = members.findIndex(({ id }) => id === addresses[0]?.resource);
+    return members.slice(0, Math.max(0, first)).filter((member) => services.includes(member));
+  });
+  return [
+    ...new Set([...(plan.followed ?? []).map(({ resource }) => resource), ...before.map(({ id }) => id)]),
+  ];
+}

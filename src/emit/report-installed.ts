@@ -1,0 +1,125 @@
+import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
+import { checkerUnit } from '../mapping/lvs/checker-unit.ts';
+import { contentsOf, profileOf } from '../plan/contents.ts';
+import { linkTimers } from '../plan/failover-time.ts';
+import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';
+import { corosyncLinks } from './commands.ts';
+import { listOf } from './report-instances.ts';
+
+/** For each rule that may need an agent of kp2pcm: what the agent does, and how a cluster does without it. */
+const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
+  'virtual-address': [
+    'holds a VIP with an option that IPaddr2 lacks',
+    'Remove `peer`, `scope`, `home`, `mngtmpaddr` and `autojoin` from the VIP.',
+  ],
+  'virtual-route': [
+    'adds a route that ocf:heartbeat:Route cannot add',
+    'Give the route a gateway (`via`) and no option except `dev`, `src` and `table`, on all nodes alike. Move a default route to the network configuration.',
+  ],
+  'virtual-rule': ['adds a policy rule', 'Move the rule to the network configuration of every node.'],
+  'track-script': [
+    'runs a check script',
+    'If the script only asks whether a service runs, name that service under `checks` in kp2pcm.yaml (`kp2pcm init` proposes it), and translate with `--manage-services`.',
+  ],
+  'track-process': [
+    'counts processes',
+    'If the process is a service, add it to `services` in kp2pcm.yaml and remove `track_process`.',
+  ],
+  'track-file': [
+    'reads a tracked file',
+    'Remove `track_file`. To drain a node, use `pcs node standby` instead of the file.',
+  ],
+  notify: [
+    'runs notify scripts and writes to FIFOs',
+    'Let Pacemaker run the services that the scripts start (`services` in kp2pcm.yaml), use `pcs alert` for messages, and remove the `notify` lines.',
+  ],
+  'notify-fifo': ['creates a FIFO and starts its reader', 'Remove the FIFO, and use `pcs alert` instead.'],
+  'no-accept': [
+    'drops packets to the VIPs',
+    'Write `accept` in the instance, and drop the packets in the firewall of every node.',
+  ],
+  'promote-secondaries': [
+    'sets a sysctl',
+    'Set `net.ipv4.conf.all.promote_secondaries=1` in /etc/sysctl.d, and remove the line.',
+  ],
+  'preempt-delay': [
+    'delays the failback',
+    'Remove `preempt_delay`, or write `nopreempt` and move the VIPs back yourself.',
+  ],
+  vmac: ['creates an interface with a virtual MAC address', 'Translate without `--vmac macvlan`.'],
+};
+
+/** In the fast profile these rules use an agent of kp2pcm even where the distribution has one. */
+const fastUses: Readonly<Record<string, string>> = {
+  'virtual-address': 'holds VIPs',
+  'virtual-route': 'adds routes',
+  'track-interface': 'monitors links',
+};
+
+function describeUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
+  const fastUse = profileOf(plan) === 'fast' ? entryIn(fastUses, origin.rule) : undefined;
+  if (fastUse) return { does: fastUse, without: 'Translate with `--agents standard`.' };
+  const [does, without] = entryIn(agentUses, origin.rule) ?? [origin.why, 'Remove the line.'];
+  return { does, without: offer ? 'Translate with `--manage-services`.' : without };
+}
+
+/** The agents of kp2pcm that the plan uses, each with the lines that need it. */
+function reportOwnAgents(plan: Plan) {
+  const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
+  const paths = new Map(plan.fates.map((fate) => [lineOf(fate), fate.path]));
+  const uses = contentsOf(plan)
+    .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
+    .map((resource) => ({ resource, ...describeUse(plan, resource, offers.get(resource.id)) }));
+  const fifoLines = uses.flatMap(({ resource: { origin } }) =>
+    origin.rule === 'notify-fifo' ? origin.from : [],
+  );
+  const rows = groupedBy(uses, ({ resource, does, without }) => `${resource.agent} ${does} ${without}`);
+  return [...rows.values()].map((alike) => {
+    const [{ resource, does, without }] = alike;
+    const own = alike.flatMap((use) => use.resource.origin.from);
+    // An instance without notify scripts needs the notify agent only for a FIFO.
+    const places = (own.length > 0 ? own : fifoLines).map(lineOf);
+    // Nodes usually have the same directive, and the first file is enough to find it.
+    const directives = groupedBy(places, (place) => paths.get(place) ?? place);
+    const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
+    return { agent: resource.agent, does, without, lines: listOf(lines) };
+  });
+}
+
+/** Processes that run for the cluster besides Corosync, Pacemaker and pcsd. */
+function reportResidents(plan: Plan): string[] {
+  const { primitives } = contentsOf(plan);
+  const hasReader = primitives.some(
+    ({ agent, attributes }) => agent === 'ocf:kp2pcm:fifo' && 'script' in attributes,
+  );
+  const keeper = plan.balancers?.[0]?.keeper;
+  return [
+    ...(profileOf(plan) === 'fast'
+      ? [
+          'a Python process of kp2pcm, as root, which watches links and VIPs (`systemctl status kp2pcm-watcher`)',
+        ]
+      : []),
+    ...(hasReader ? ['your script that reads the FIFO'] : []),
+    ...(keeper
+      ? [`the health checker of the virtual servers (${keeper === 'keepalived' ? checkerUnit : keeper})`]
+      : []),
+  ];
+}
+
+/** The fields of the report's section about what the migration does to the nodes. */
+export function reportInstalled(plan: Plan) {
+  const { cluster, nodes, properties, scripts = [] } = plan;
+  const assign = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
+  const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');
+  return {
+    ownAgents: reportOwnAgents(plan),
+    residents: reportResidents(plan).join('; '),
+    tokenMs: `${cluster.tokenMs}`,
+    linkTimers: Object.entries(linkTimers(cluster.tokenMs, corosyncLinks(nodes)))
+      .map(assign)
+      .join(', '),
+    pacemakerTimers: timers.map(({ name, value }) => assign([name, value])).join(', '),
+    hasShortFencedToken: cluster.fencing === 'devices' && cluster.tokenMs < 3000,
+    hasScripts: scripts.length > 0,
+  };
+}

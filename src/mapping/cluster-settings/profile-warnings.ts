@@ -1,0 +1,83 @@
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { secondsInWords } from '../../plan/failover-time.ts';
+import type { Downtime } from '../../plan/plan.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
+
+import type { RuleContext } from '../rule.ts';
+import { trackingOf } from '../tracking/tracking.ts';
+import { nodeFailureMs, plannedMoveMs } from './downtime.ts';
+import { profileFindings } from './findings.ts';
+
+/** A planned move may take this much longer than with Keepalived before it counts as clearly worse. */
+const toleratedMs = 1000;
+
+/** IPaddr2 without the parameter nodad takes this long to start an IPv6 address (measured with 4.12). */
+const ipv6StartMs = 3600;
+
+/** Processor time per minute for one clone of ethmonitor, and the number of links from which that matters. */
+const linkCostMs = 1300;
+const manyLinks = 4;
+
+/** Warns where the standard profile is clearly worse than Keepalived, and the fast profile is not. */
+export function warnOfStandardProfile(
+  context: RuleContext,
+  tokenMs: number,
+  keepalivedDowntime: (group: MovingGroup) => Downtime,
+): Diagnostic[] {
+  return [
+    ...context.groups.flatMap((group) => warnOfManyAddresses(group, tokenMs, keepalivedDowntime(group))),
+    ...warnOfIpv6(context),
+    ...warnOfManyLinks(context),
+  ];
+}
+
+function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downtime): Diagnostic[] {
+  const { id, addresses } = group;
+  const moveMs = plannedMoveMs(group);
+  if (addresses.length < 2 || moveMs <= before.plannedMoveMs + toleratedMs) return [];
+  return [
+    report(profileFindings.manyAddresses, {
+      summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${secondsInWords(moveMs)} at each planned move`,
+      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After the death of a node the last VIP is down for up to ${secondsInWords(nodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
+      at: addresses[0]?.address.first.from.directive.span,
+      help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
+    }),
+  ];
+}
+
+function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
+  const first = groups
+    .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
+    .find(({ address }) => address.family === 'ipv6');
+  // Every system with pcs 0.12 has a recent IPaddr2.
+  if (!first || options.pcs === '0.12') return [];
+  return [
+    report(profileFindings.slowIpv6, {
+      summary: `with resource-agents older than 4.12, each IPv6 VIP adds up to ${secondsInWords(ipv6StartMs)} to every move`,
+      detail:
+        'An older IPaddr2 waits for duplicate address detection, which Keepalived skipped. From 4.12 on (Debian 12 and later) an IPv6 VIP moves as fast as an IPv4 VIP. migrate.sh tells you if a node has an older version.',
+      at: first.from.directive.span,
+      help: 'on older systems use --agents fast',
+    }),
+  ];
+}
+
+function warnOfManyLinks({ checks, groups }: RuleContext): Diagnostic[] {
+  const perNode = new Map<string, number>();
+  for (const node of checks.links.flatMap(({ variants }) => variants.flatMap(({ nodes }) => nodes)))
+    perNode.set(node, (perNode.get(node) ?? 0) + 1);
+  const count = Math.max(0, ...perNode.values());
+  if (count < manyLinks) return [];
+  const link = groups
+    .flatMap(({ source }) => trackingOf(source).watched)
+    .find(({ kind }) => kind === 'interface');
+  return [
+    report(profileFindings.manyLinks, {
+      summary: `monitoring ${count} links costs about ${Math.round((count * linkCostMs) / 1000)} s of processor time per minute on each node`,
+      detail:
+        'Keepalived needed almost none, because the kernel told it when a link changed. In the standard profile Pacemaker runs ethmonitor for each link every few seconds.',
+      at: link?.from[0]?.directive.span,
+      help: 'use --agents fast, in which the kernel reports link changes too',
+    }),
+  ];
+}

@@ -1,0 +1,74 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import { contentsOf } from '../../src/plan/contents.ts';
+import { addresses, closeHosts, isPossible, openHost } from '../agents/address-hosts.ts';
+import type { RoutingHost } from '../agents/routing-host.ts';
+import { planNodes } from '../memory-tree.ts';
+import { requireTool } from '../require-tool.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+
+afterEach(closeHosts);
+
+const ocfRoot = process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
+const [success, notRunning] = [0, 7];
+
+/** The kinds of VIPs that only the standard profile gives to the distribution's agent, and some ordinary ones. */
+const entries = [
+  '192.0.2.10/24 label eth0:web',
+  '192.0.2.10/24 dev eth1',
+  '198.51.100.10 scope global',
+  '203.0.113.60/32 dev lo',
+  'fe80::10/64',
+  'fe80::10/64 dev eth1',
+  '2001:db8::10/64',
+  '2001:DB8:99::11',
+  '2001:db8::60 dev lo',
+];
+const configuration = (priority: number) =>
+  vrrpInstance({
+    priority,
+    addresses: entries.slice(0, 1),
+    lines: ['state MASTER', 'virtual_ipaddress_excluded {', ...entries.slice(1), '}'],
+  });
+const { plan } = planNodes({ lb1: configuration(255), lb2: configuration(100) }, { agents: 'standard' });
+const vips = contentsOf(plan).primitives.filter(({ agent }) => agent === 'ocf:heartbeat:IPaddr2');
+
+/** The VIPs for which the agent does not exit with this status. */
+function unexpected(host: RoutingHost, action: string, status: number): string[] {
+  host.run(['mkdir', '-p', `${host.folder}/state`]);
+  return vips.flatMap(({ id, attributes }) => {
+    const parameters = Object.entries({ ...attributes, arp_count: '1', CRM_meta_interval: '0' });
+    const result = host.run([`${ocfRoot}/resource.d/heartbeat/IPaddr2`, action], {
+      OCF_ROOT: ocfRoot,
+      OCF_RESOURCE_INSTANCE: id,
+      ...Object.fromEntries(parameters.map(([name, value]) => [`OCF_RESKEY_${name}`, value])),
+    });
+    return result.status === status ? [] : [`${action} ${id}: ${result.status} ${result.log}`];
+  });
+}
+
+/** Unlike Keepalived, IPaddr2 adds the broadcast address of the network, and in 4.16 the metric of its route. */
+const comparable = (host: RoutingHost) =>
+  addresses(host)
+    .map((line) => line.replace(/ (?:brd|metric) \S+/g, ''))
+    .sort();
+
+describe.skipIf(!isPossible || !['keepalived', 'ocf-tester'].every(requireTool))(
+  'ocf:heartbeat:IPaddr2 with the parameters of a standard plan',
+  () => {
+    it('adds the VIPs that Keepalived adds, takes over those of Keepalived, and removes them', async () => {
+      expect(vips).toHaveLength(entries.length);
+      const [keepalived, pacemaker] = [await openHost(), await openHost()];
+      const before = comparable(pacemaker);
+      await keepalived.startDaemon(configuration(255));
+      const expected = comparable(keepalived);
+      expect(unexpected(pacemaker, 'monitor', notRunning)).toEqual([]);
+      expect(unexpected(pacemaker, 'start', success)).toEqual([]);
+      expect(comparable(pacemaker)).toEqual(expected);
+      expect(unexpected(pacemaker, 'stop', success)).toEqual([]);
+      expect(comparable(pacemaker)).toEqual(before);
+      expect(unexpected(keepalived, 'monitor', success)).toEqual([]);
+      expect(unexpected(keepalived, 'start', success)).toEqual([]);
+      expect(comparable(keepalived)).toEqual(expected);
+    });
+  },
+);

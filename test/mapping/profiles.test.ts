@@ -1,0 +1,169 @@
+import { describe, expect, it } from 'vitest';
+import { readCompanion } from '../../src/companion/companion.ts';
+import { emitReport } from '../../src/emit/report.ts';
+import { chooseProfile } from '../../src/mapping/profile.ts';
+import { nameAfterNodes } from '../../src/plan/cluster-name.ts';
+import { contentsOf } from '../../src/plan/contents.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { fixturePlans } from '../docs/fixture-plans.ts';
+import { planNodes } from '../memory-tree.ts';
+import { type InstanceText, vrrpPair } from '../vrrp-instance.ts';
+
+const standard = (instance: InstanceText = {}, options: TranslateOptions = {}) =>
+  planNodes(vrrpPair(instance), { agents: 'standard', ...options });
+const agentsOf = (plan: Plan) => [...new Set(contentsOf(plan).primitives.map(({ agent }) => agent))];
+const manyAddresses = (count: number) =>
+  Array.from({ length: count }, (_, index) => `192.0.2.${index + 10}/24`);
+
+function withYaml(text: string): TranslateOptions {
+  const { value: companion, diagnostics } = readCompanion(text, 'kp2pcm.yaml');
+  if (!companion) throw new Error(JSON.stringify(diagnostics));
+  return { companion };
+}
+
+const fencing = 'fencing:\n  devices:\n    power:\n      agent: fence_dummy\n      nodes: [lb1, lb2]\n';
+
+describe('the standard profile', () => {
+  it('installs nothing for ordinary VIPs, routes and tracked links', () => {
+    const { plan } = standard({
+      lines: [
+        'virtual_ipaddress_excluded {\n2001:db8::1/64\nfe80::1/64\n}',
+        'track_interface {\neth1 weight -20\n}',
+        'virtual_routes {\n198.51.100.0/24 via 192.0.2.254\n}',
+      ],
+    });
+    expect(agentsOf(plan)).toEqual([
+      'ocf:heartbeat:IPaddr2',
+      'ocf:heartbeat:Route',
+      'ocf:heartbeat:ethmonitor',
+    ]);
+    expect(plan.files).toEqual([]);
+    expect(emitReport(plan).text).toContain('No resource agent of kp2pcm is installed.');
+  });
+
+  it('needs no --force for any fixture', () => {
+    const plans = [...fixturePlans.values()].filter(({ agents }) => agents === 'standard');
+    expect(plans.length).toBeGreaterThan(50);
+    expect(plans.flatMap(({ commands }) => commands.filter(({ argv }) => argv.includes('--force')))).toEqual(
+      [],
+    );
+  });
+
+  it('uses our agent only for the VIP that needs it, and the report names the line and the way out', () => {
+    const { plan } = standard({ addresses: ['192.0.2.1/24', '192.0.2.2/32 scope link'] });
+    const vips = contentsOf(plan).primitives.filter(({ id }) => id.startsWith('vip-'));
+    expect(vips.map(({ agent }) => agent)).toEqual(['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip']);
+    expect(emitReport(plan).text).toMatch(
+      /^\| ocf:kp2pcm:vip .*192\.0\.2\.2\/32.* \(lb1\.conf:7\).* Remove .*`scope`/m,
+    );
+  });
+
+  it('has a way out in the report for each of our agents in the fixtures', () => {
+    for (const [name, plan] of fixturePlans) {
+      const { text } = emitReport(plan);
+      expect(text, name).not.toContain('| Remove the line. |');
+      for (const agent of agentsOf(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
+        expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*:\\d+\\b.* \\| .+\\. \\|$`, 'm'));
+    }
+  });
+});
+
+describe('the choice of the profile', () => {
+  const fastPlan = planNodes(vrrpPair(), { agents: 'fast' }).plan;
+  const { agents: _, ...planOfEarlierRelease } = fastPlan;
+
+  it.each<[string, TranslateOptions, string]>([
+    ['no option', {}, 'standard'],
+    ['--addresses single', { addresses: 'single' }, 'standard'],
+    ['--addresses list', { addresses: 'list' }, 'fast'],
+    ['--addresses migrating', { addresses: 'migrating', earlierPlan: standard().plan }, 'fast'],
+    ['a plan of an earlier release', { earlierPlan: planOfEarlierRelease }, 'fast'],
+    ['an earlier standard plan', { earlierPlan: standard().plan }, 'standard'],
+    ['an option against the earlier plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
+    ['the forms of an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
+  ])('follows from %s', (_name, options, profile) => expect(chooseProfile(options)).toBe(profile));
+
+  it('gives a standard plan that becomes fast the VIPs that move without downtime', () => {
+    const { plan } = planNodes(vrrpPair(), { agents: 'fast', earlierPlan: standard().plan });
+    expect([...contentsOf(plan).migrating]).toEqual(['ip-VI_1']);
+  });
+});
+
+describe('the table of downtime', () => {
+  it.each([1, 10])('is the same in both profiles, and agrees with each plan: %d VIPs', (count) => {
+    const pair = vrrpPair({ addresses: manyAddresses(count) });
+    const [one, other] = (['standard', 'fast'] as const).map(
+      (agents) => planNodes(pair, { agents }).plan.cluster,
+    );
+    expect(one?.downtime).toEqual(other?.downtime);
+    expect(one?.downtime?.standard.nodeFailureMs).toBe(one?.failoverMs);
+    expect(one?.downtime?.fast).toEqual({ plannedMoveMs: 0, nodeFailureMs: other?.failoverMs });
+    expect(one?.downtime?.keepalived).toEqual({ plannedMoveMs: 609, nodeFailureMs: 3609 });
+  });
+
+  it.each<[string, string, InstanceText]>([
+    ['many VIPs', 'KP393', { addresses: manyAddresses(10) }],
+    ['IPv6', 'KP394', { addresses: ['2001:db8::1/64'] }],
+    ['many links', 'KP395', { lines: 'track_interface {\neth1\neth2\neth3\n}' }],
+  ])(
+    'comes with a warning for %s that has the figure and names the fast profile',
+    (_name, code, instance) => {
+      const warnings = (agents: 'standard' | 'fast', text: InstanceText) =>
+        planNodes(vrrpPair(text), { agents }).diagnostics.filter((message) => message.code === code);
+      expect(warnings('standard', instance)).toMatchObject([
+        {
+          severity: 'warning',
+          summary: expect.stringMatching(/\d s\b/),
+          help: expect.stringContaining('--agents fast'),
+        },
+      ]);
+      expect([...warnings('fast', instance), ...warnings('standard', {})]).toEqual([]);
+    },
+  );
+});
+
+describe('the token', () => {
+  const tokenOf = (instance: InstanceText, options: TranslateOptions) =>
+    standard(instance, options).plan.cluster.tokenMs;
+  const withToken = (plan: Plan, tokenMs: number): Plan => ({
+    ...plan,
+    cluster: { ...plan.cluster, tokenMs },
+  });
+
+  it('is at least Corosync’s default with fencing, unless kp2pcm.yaml sets it', () => {
+    expect(tokenOf({}, {})).toBe(1300);
+    expect(tokenOf({}, withYaml(fencing))).toBe(3000);
+    expect(tokenOf({ lines: 'advert_int 5' }, withYaml(fencing))).toBeGreaterThan(6000);
+    expect(tokenOf({}, withYaml(`${fencing}cluster:\n  token: 1500ms\n`))).toBe(1500);
+  });
+
+  it('stays that of the earlier plan until the user changes what it depends on', () => {
+    const fenced = withYaml(fencing);
+    const earlierPlan = withToken(standard({}, fenced).plan, 1000);
+    expect(tokenOf({}, { ...fenced, earlierPlan })).toBe(1000);
+    expect(tokenOf({ lines: 'advert_int 2' }, { ...fenced, earlierPlan })).toBe(3000);
+    expect(tokenOf({}, { ...fenced, earlierPlan: standard().plan })).toBe(3000);
+    expect(tokenOf({}, { earlierPlan: standard({}, withYaml('cluster:\n  token: 5s\n')).plan })).toBe(1300);
+  });
+});
+
+describe('the name of the cluster', () => {
+  it.each([
+    [['lb2.example.org', 'lb1.example.org'], 'lb1-lb2'],
+    [
+      ['frankfurt-production-balancer-1', 'frankfurt-production-balancer-2'],
+      'frankfurt-production-bal-cluster',
+    ],
+  ])('comes from the nodes %j', (names, expected) => {
+    expect(nameAfterNodes(names.map((name) => ({ name })))).toBe(expected);
+  });
+
+  it('stays that of the earlier plan, unless an option changes it or pcs would refuse it', () => {
+    const earlierPlan = standard({}, { clusterName: 'keepalived' }).plan;
+    const edited = { ...earlierPlan, cluster: { ...earlierPlan.cluster, name: '--force' } };
+    expect(standard({}, { earlierPlan }).plan.cluster.name).toBe('keepalived');
+    expect(standard({}, { earlierPlan, clusterName: 'web' }).plan.cluster.name).toBe('web');
+    expect(standard({}, { earlierPlan: edited }).plan.cluster.name).toBe('lb1-lb2');
+  });
+});
