@@ -1,11 +1,12 @@
 /**
  * npm run verify:fixtures [-- FIXTURE|FOLDER…]: `kp2pcm verify` over all fixtures of the project, or over
  * those that begin so (`pairs/`), or over folders of which each holds the configurations of a cluster. SCENARIOS in
- * the environment is how many. Ends with 1 if a difference is not announced.
+ * the environment is how many. Each is verified with both profiles, or with the one in AGENTS. Ends with 1 if a difference is not announced.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCli } from '../../src/cli/run.ts';
+import { agentProfiles } from '../../src/plan/plan.ts';
 import { cases, translationInput } from '../fixtures.ts';
 
 interface Subject {
@@ -32,16 +33,19 @@ const subjects = wanted.flatMap((word) => {
   return found.length > 0 ? found : [folder(word)];
 });
 if (wanted.length === 0) subjects.push(...known);
-const { SCENARIOS: scenarios } = process.env;
+const { SCENARIOS: scenarios, AGENTS: onlyProfile } = process.env;
+const runs = subjects.flatMap((subject) =>
+  agentProfiles.filter((agents) => agents === (onlyProfile ?? agents)).map((agents) => ({ ...subject, agents })),
+);
 const options = scenarios === undefined ? [] : ['--scenarios', scenarios];
 const counts = new Map<number, number>();
-for (const [index, { name, cwd, words }] of subjects.entries()) {
+for (const [index, { name, cwd, words, agents }] of runs.entries()) {
   const sink = { write: (text: string) => void process.stdout.write(text), isTTY: false };
-  process.stdout.write(`\n${name} (${index + 1} of ${subjects.length})\n`);
+  process.stdout.write(`\n${name}, --agents ${agents} (${index + 1} of ${runs.length})\n`);
   const io = { stdout: sink, stderr: sink, stdin: process.stdin, cwd, env: process.env };
-  const exitCode = await runCli(['verify', ...options, ...words], io);
+  const exitCode = await runCli(['verify', '--agents', agents, ...options, ...words], io);
   counts.set(exitCode, (counts.get(exitCode) ?? 0) + 1);
 }
 const told = [...counts].map(([exitCode, count]) => `${count} ended with ${exitCode}`);
-process.stdout.write(`\n${subjects.length} clusters: ${told.join(', ')}\n`);
+process.stdout.write(`\n${runs.length} runs on ${subjects.length} clusters: ${told.join(', ')}\n`);
 process.exitCode = counts.has(1) || counts.has(4) || counts.has(70) ? 1 : 0;
