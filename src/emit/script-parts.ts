@@ -20,6 +20,15 @@ const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 const usesAgent = (pattern: RegExp) => (plan: Plan) =>
   contentsOf(plan).primitives.some(({ agent }) => pattern.test(agent));
 
+const hasScripts = ({ scripts = [] }: Plan) => scripts.length > 0;
+
+/** True if Keepalived has notify scripts that the cluster runs, or that a service of the cluster replaces. */
+const hasNotifyScripts = (plan: Plan) =>
+  plan.fates.some(({ rule }) => rule === 'covered-script') ||
+  contentsOf(plan).primitives.some(
+    ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
+  );
+
 /** In the order in which they stand in a script. Those of the second half add to lists that the first half has begun. */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
@@ -32,6 +41,7 @@ const parts: readonly Part[] = [
   { name: 'pacemaker', in: running },
   { name: 'node-state', in: running },
   { name: 'checklist', in: running },
+  { name: 'failover', in: checking },
   { name: 'save', in: ['migrate.sh', 'backup.sh'] },
   { name: 'remove-plan', in: changing },
   { name: 'needs', in: ['migrate.sh'] },
@@ -51,6 +61,19 @@ const parts: readonly Part[] = [
     name: 'node-parameters',
     in: running,
     when: (plan) => contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
+  },
+  { name: 'corosync-restart', in: changing },
+  { name: 'try-scripts', in: ['migrate.sh'], when: (plan) => hasScripts(plan) || hasNotifyScripts(plan) },
+  { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
+  {
+    name: 'allow-migrate',
+    in: ['migrate.sh'],
+    when: (plan) => contentsOf(plan).primitives.some(({ meta }) => 'allow-migrate' in meta),
+  },
+  {
+    name: 'ipv6-vips',
+    in: ['migrate.sh'],
+    when: (plan) => contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },

@@ -1,4 +1,4 @@
-hooks[place_checks]='check_addresses check_groups'
+hooks[place_checks]='check_addresses check_silent_holders check_groups'
 hooks[more_checks]='check_cluster check_boot check_fencing'
 
 # Only what is wrong is said.
@@ -20,7 +20,7 @@ judge() { # IF-SO IF-NOT COMMAND...
 }
 
 check_addresses() {
-  local resource node place fault
+  local resource node fault
   look
   for resource in "${resources[@]}"; do
     fault=$(fault_of "$resource" "${holders[$resource]:-}")
@@ -32,9 +32,25 @@ check_addresses() {
   done
   for resource in "${former[@]}"; do
     for node in ${holders[$resource]:-}; do
-      place=${says["$node has $resource"]}
-      bad "$resource is of an earlier plan, and still on $node: ip addr del $resource/${place#*/} dev ${place%/*}"
+      # Clients may use it, so no command that deletes it is advised.
+      bad "$resource is of an earlier plan, and still on $node (${says["$node has $resource"]}). This plan does not move it."
     done
+  done
+}
+
+# A node that does not answer may still hold VIPs, for example after it has lost its own address. ARP reveals that.
+check_silent_holders() {
+  local group resource node interface answer
+  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi
+  for group in "${moving_groups[@]}"; do
+    resource=${plan["members $group"]%% *}
+    node=${holders[$resource]:-}
+    if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]]; then continue; fi
+    interface=${plan["place $resource $node"]%/*}
+    answer=$(on "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
+    if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then
+      bad "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
+    fi
   done
 }
 
@@ -105,7 +121,13 @@ check_watched() {
         read_cluster "$this_node"
         state=$(state_on "$item" "$node")
       done
-      if [[ $state == good ]]; then ok "$name is good on $node"; else say "note    $name is $state on $node"; fi
+      if [[ $state == good ]]; then
+        ok "$name is good on $node"
+      elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
+        bad "$name reports nothing on $node, so a failure there would not be noticed: see pcs status"
+      else
+        say "note    $name is $state on $node"
+      fi
       if [[ $state == good || $state == 'not tracked'* ]]; then able+="$node "; fi
     done
     if [[ -z $able ]]; then
@@ -121,9 +143,11 @@ check_cluster() {
   judge "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" all_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    if [[ $state == @(standby|maintenance) ]]; then
-      bad "$node is on $state: nothing can move there (pcs node un$state $node)"
-    fi
+    # The end of maintenance may stop a VIP whose checks fail everywhere, so that command is not advised.
+    case $state in
+      standby) bad "$node is on standby: nothing can move there (pcs node unstandby $node)" ;;
+      maintenance) bad "$node is in maintenance mode: nothing can move there, or away from there" ;;
+    esac
   done
   tell_names
   judge "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"

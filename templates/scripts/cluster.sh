@@ -31,6 +31,7 @@ find_cluster() {
     cluster[text]="The nodes belong to different clusters, or to $name and one has lost its corosync.conf: no cluster"
     cluster[text]+=" is ever destroyed here. If a new machine has the name of an old one, let the others forget that:"
     cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then start this script again, which adds it."
+    cluster[text]+=" If the new machine is already up, run this before the removal: pcs host auth NODE -u hacluster"
     if [[ -e $WORK_DIR/making-cluster && " ${!says[*]} " != *' resource '* ]] && made_here; then
       cluster[state]=none
       cluster[text]="An earlier run began to make the cluster $CLUSTER_NAME: the step cluster makes it again."
@@ -209,6 +210,7 @@ step_cluster() {
     crm_attribute --type crm_config --name dc-deadtime --delete >/dev/null 2>&1 || true
   fi
   compare_token
+  run_all "${hooks[cluster_ready]}"
   for node in "${nodes[@]}"; do
     if [[ ${says["$node cluster-boot"]} == enabled ]]; then
       continue

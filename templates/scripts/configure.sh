@@ -17,9 +17,11 @@ queue_command() { # PROGRAM WORD...
     queue env CIB_file="$NEW_CIB" "$@"
   elif [[ "$2 $3" == 'property set' ]]; then
     set_properties "${@:4}"
-  elif [[ "$dry_run $changing $2 $3" == 'yes yes resource create' ]]; then
+  elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
     # Its agent is perhaps not there yet.
     queue pcs --force -f "$NEW_CIB" "${@:2}"
+  elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
+    queue_ipv6_vip "$NEW_CIB" "${@:2}"
   else
     queue pcs -f "$NEW_CIB" "${@:2}"
   fi
@@ -78,33 +80,6 @@ leave_links_to_the_plan() { # FILE
   if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
   ids=$(IFS='|' && printf '%s' "${resources[*]%%/*}")
   on_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
-}
-
-# Any node may be the one that plans for all.
-let_migrate_only_safely() { # FILE
-  local said
-  if ! grep -qs '"allow-migrate"' "$1" || ((${#reachable_nodes[@]} == 0)); then return 0; fi
-  said=$(on_each "${reachable_nodes[*]}" node_old_pacemaker) || true
-  if [[ -z $said ]]; then return 0; fi
-  on_file sed -i '/<nvpair [^>]*name="allow-migrate"/d' "$1"
-  warn "Pacemaker is too old to migrate addresses safely (${said//$'\n'/, }): at each move they are stopped, then started," \
-    "and away for some tenths of a second. After its update start migrate.sh again."
-}
-
-# Its release, if an interrupted migration can go wrong: up to 2.0.4, and 2.1.5 unless the distribution has mended it.
-node_old_pacemaker() {
-  local version package
-  version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true
-  if [[ $version == 2.1.5 ]]; then
-    if package=$(dpkg-query --show --showformat='${Version}' pacemaker 2>/dev/null); then
-      if dpkg --compare-versions "$package" ge 2.1.5-1+deb12u1; then return 0; fi
-    elif rpm --query --changelog pacemaker 2>/dev/null | grep 'migration history cleanup' >/dev/null; then
-      return 0
-    fi
-  elif [[ -z $version ]] || printf '%s\n' 2.0.5 "$version" | sort -VC; then
-    return 0
-  fi
-  echo "$version"
 }
 
 # Has an earlier run pushed it already? One push brings all or nothing, so anything else is an administrator's.
@@ -190,7 +165,7 @@ make_configuration() {
   done
   run_queued
   leave_links_to_the_plan "$NEW_CIB"
-  let_migrate_only_safely "$NEW_CIB"
+  if declare -F let_migrate_only_safely >/dev/null; then let_migrate_only_safely "$NEW_CIB"; fi
 }
 
 step_configure() {

@@ -41,6 +41,8 @@ take_over() { # "NODE-WITH-KEEPALIVED..."
   local group
   say "The addresses are on $(printf '%s\n' "${owner_of[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
+    run_all "${hooks[before_stop]}"
+    stop_at_problems "Keepalived has not been touched."
     check_moves "Keepalived has not been touched. Bring the addresses to their best nodes first (does a check fail?)," \
       "or accept it: --accept-moves."
     note cutover-begun
@@ -52,6 +54,8 @@ take_over() { # "NODE-WITH-KEEPALIVED..."
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   settle
   if [[ -n $1 ]]; then
+    run on_each "${nodes[*]}" node_release_daemons "$KEEPALIVED_UNIT" ||
+      die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
     # Else the next boot brings a second owner.
     run on_each "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_each "${nodes[*]}" node_forbid_restart "$KEEPALIVED_UNIT"
@@ -123,6 +127,11 @@ check_moves() { # WHAT-TO-DO-ELSE
   # An agent that cannot work here has usually said why.
   crm_mon -1 --include=none,failures || true
   say "$moves"
+  # The simulation says Stop only if the resource starts on no other node.
+  if grep -qFf <(printf '* Stop %s (\n' "${resources[@]%%/*}") < <(tr -s ' ' <<<"$moves"); then
+    die "Pacemaker would stop a VIP and start it on no other node, so no option lets this continue. The VIPs are" \
+      "still up. Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
+  fi
   say "Pacemaker does the above after the cutover, as the scores say (--accept-moves). What it migrates stays up, all" \
     "else is away for some tenths of a second."
   if [[ ${option["accept-moves"]:-} != yes ]]; then die "$*"; fi
@@ -143,6 +152,8 @@ node_kill_asleep() { # UNIT WHAT-WAS-SEEN KEY...
     node_signal SIGCONT "$1"
     return 1
   fi
+  # A script may have started another daemon just before SIGSTOP.
+  node_release_daemons "$1" resume || true
   node_signal SIGKILL "$1"
   node_wait_for_end "$1"
 }

@@ -1,5 +1,6 @@
 import addresses from './addresses.sh?raw';
 import adoptStates from './adopt-states.sh?raw';
+import allowMigrate from './allow-migrate.sh?raw';
 import backup from './backup.sh?raw';
 import balancers from './balancers.sh?raw';
 import change from './change.sh?raw';
@@ -7,9 +8,12 @@ import check from './check.sh?raw';
 import checklist from './checklist.sh?raw';
 import cluster from './cluster.sh?raw';
 import configure from './configure.sh?raw';
+import corosyncRestart from './corosync-restart.sh?raw';
 import cutover from './cutover.sh?raw';
+import failover from './failover.sh?raw';
 import followed from './followed.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
+import ipv6Vips from './ipv6-vips.sh?raw';
 import keepalived from './keepalived.sh?raw';
 import leaveCluster from './leave-cluster.sh?raw';
 import mergePlans from './merge-plans.py?raw';
@@ -24,6 +28,7 @@ import pacemaker from './pacemaker.sh?raw';
 import placeholders from './placeholders.sh?raw';
 import plan from './plan.sh?raw';
 import preflight from './preflight.sh?raw';
+import quietStart from './quiet-start.sh?raw';
 import removePlan from './remove-plan.sh?raw';
 import rollback from './rollback.sh?raw';
 import run from './run.sh?raw';
@@ -31,6 +36,7 @@ import runCommands from './run-commands.py?raw';
 import save from './save.sh?raw';
 import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
+import tryScripts from './try-scripts.sh?raw';
 import virtualInterfaces from './virtual-interfaces.sh?raw';
 
 /** A program in Python becomes a function of the scripts. */
@@ -42,6 +48,7 @@ function inPython(name: string, program: string): string {
 export const scriptParts = {
   addresses,
   'adopt-states': adoptStates,
+  'allow-migrate': allowMigrate,
   backup,
   balancers,
   change,
@@ -49,9 +56,12 @@ export const scriptParts = {
   checklist,
   cluster,
   configure,
+  'corosync-restart': corosyncRestart,
   cutover,
+  failover,
   followed,
   'give-back-network': giveBackNetwork,
+  'ipv6-vips': ipv6Vips,
   keepalived,
   'leave-cluster': leaveCluster,
   'merge-plans': inPython('merge_plans', mergePlans),
@@ -66,6 +76,7 @@ export const scriptParts = {
   placeholders,
   plan,
   preflight,
+  'quiet-start': quietStart,
   'remove-plan': removePlan,
   rollback,
   run,
@@ -73,6 +84,7 @@ export const scriptParts = {
   save,
   secrets,
   services,
+  'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
 } as const;
 

@@ -25,8 +25,8 @@ in_maintenance() {
 }
 
 # `runs RESOURCE`: nodes; `parts GROUP`: resources; `attribute NODE NAME`; `node NODE`: online, offline, standby or
-# maintenance; `quorum`; `failure`; `remembered`: resources that are gone and of which Pacemaker still knows that they
-# run.
+# maintenance; `quorum`; `failure`; `unmanaged`: resources; `remembered`: resources that are gone and of which Pacemaker
+# still knows that they run.
 declare -A pacemaker=()
 
 read_cluster() { # NODE
@@ -55,6 +55,7 @@ node_cluster_status() {
       id = value("id")
       gone = / (orphaned|removed)="true"/
       sub(/:.*/, "", id)
+      if (/ managed="false"/) print "unmanaged\t" id
       if (group != "") print "parts " group "\t" id
       if (/\/>/) id = ""
     }

@@ -2,7 +2,7 @@
 
 # Asked of all nodes at once. Each line is `say`, `warn` or `problem`, and what.
 node_preflight() { # VARIABLES
-  local name version process at text open='trusted .{1,10}active|high-availability|540[45]'
+  local name version at text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
   node_lacks "${requirements[@]}" | sed "s/.*/$lacking/"
   if command -v pcs >/dev/null; then
@@ -35,13 +35,7 @@ node_preflight() { # VARIABLES
   fi
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
     echo "problem systemd knows no $KEEPALIVED_UNIT."
-  # In a container, started manually, of another unit. One that has ended meanwhile has no group.
-  for process in $(pgrep -x keepalived --ns $$ --nslist net 2>/dev/null || true); do
-    text=$(cat "/proc/$process/cgroup" 2>/dev/null || true)
-    if [[ -n $text && $text != */"$KEEPALIVED_UNIT"* && $text != */keepalived-checker.service* ]]; then
-      echo "problem a Keepalived runs outside of $KEEPALIVED_UNIT, process $process, and would keep the addresses."
-    fi
-  done
+  node_describe_unit "$KEEPALIVED_UNIT"
   for name in "${nodes[@]}"; do
     case $(getent hosts "$name" || true) in
       '') echo "$naming the name $name is not known there." ;;
@@ -61,37 +55,56 @@ node_preflight() { # VARIABLES
   done
 }
 
-# As Keepalived runs a script, with its user's group alone.
-node_check_file() { # USER GROUP run|read|look FILE
-  local user=${1:-root} sign=-x file=$4
-  if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
-  if [[ $3 == read ]]; then sign=-r; fi
-  if [[ $file != */* ]]; then file=$(type -P -- "$file" || true); fi
-  if ! node_look_into "$3" "$file"; then return 0; fi
-  if [[ ! -f $file ]]; then
-    echo "problem there is no $4. Put it there, or take it out of the configuration and translate again."
-  elif ! id -- "$user" >/dev/null 2>&1; then
-    echo "problem there is no account $user, so $4 has never run. Create it, or change script_user and translate again."
-  elif ! chroot --userspec="$user${2:+:$2}" --groups='' / test "$sign" "$file"; then
-    echo "problem there is $4, and its user may not run it: see the permissions of the file and of its directories."
-  fi
+# Prints what the administrator has added to Keepalived's unit and loses with it. Values may be secret and are left out.
+node_describe_unit() { # UNIT
+  local key value lost='Under Pacemaker, scripts get only the variables in /etc/kp2pcm/environment.'
+  {
+    systemctl cat "$1" | awk '/^# \/.*\.(service|conf)$/ { packaged = $2 ~ /^\/(usr\/)?lib\// } !packaged' || true
+    grep -hsE '^\w+=' /etc/{default,sysconfig}/keepalived | sed 's/=.*//; s/^/Environment=/' || true
+  } 2>/dev/null | while IFS='= ' read -r key value; do
+    case $key=$value in
+      "$key=" | *=network-online.target | Environment=DAEMON_ARGS | Environment=KEEPALIVED_OPTIONS) ;;
+      EnvironmentFile=*/etc/default/keepalived | EnvironmentFile=*/etc/sysconfig/keepalived) ;;
+      Environment=*) echo "warn $1 sets $(xargs printf '%s\n' <<<"$value" | cut -d = -f 1 | xargs). $lost" ;;
+      EnvironmentFile=*) echo "warn $1 reads variables from ${value#-}. $lost" ;;
+      Wants=* | Requires=* | BindsTo=*)
+        echo "warn $1 starts $value, and will no longer do so at boot. If it is needed: systemctl enable $value"
+        ;;
+      ExecStartP* | ExecStop*) echo "warn $1 has $key=${value%% *}, which the cluster does not run." ;;
+    esac
+  done
 }
 
-# What a script does to Keepalived, by the expressions that src/keepalived/tracking/keepalived-calls.ts has too.
-node_look_into() { # run|read|look FILE
-  local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
-  local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
-  # shellcheck disable=SC2016 # it looks for $(
-  local end='(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) '$of'|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived'
-  LC_ALL=C grep -sI '' "$2" | LC_ALL=C sed -E 's/\s+/ /g; s/(^| )#.*//; s/"(\$\([^"]*\)|[^" ]*)"/\1/g
-    s/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/;\3;/g; s/"[^"]*"|\x27[^\x27]*\x27//g
-    s/\b(echo|printf|logger) [^;&|]*//g; s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
-    s/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)//g
-    s~.*'"$start"'.*~problem starts Keepalived, which would run beside Pacemaker. Take that out of the script.~
-    s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived: with Pacemaker that moves no address.~
-    /^(problem|warn) /!s/.*//' | grep -n . |
-    while IFS=: read -r line text; do echo "${text%% *} $2:$line ${text#* }"; done || true
-  [[ $1 != look ]]
+# Prints one problem if Keepalived or Corosync belongs to something that these scripts must not touch. All other findings
+# would only be consequences, and their advice would be wrong.
+node_find_other_owner() { # UNIT " NODE... ", the nodes with a corosync.conf that migrate.sh has not made
+  local process group found
+  if [[ -d /etc/pve ]]; then
+    echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
+      "replace it. Keep Keepalived here, or move the VIPs into virtual machines and migrate those."
+  elif [[ $2 == *" $this_node "* && ! -e /var/lib/pacemaker/cib/cib.xml ]] &&
+    ! systemctl is-active --quiet pacemaker.service; then
+    echo "problem there is a corosync.conf, but Pacemaker has never run here. If another program uses this Corosync," \
+      "keep Keepalived. If the file is meant for Pacemaker, start the cluster first: pcs cluster start --all"
+  fi
+  for process in $(pgrep -x keepalived --ns $$ --nslist net 2>/dev/null || true); do
+    # A process that has ended meanwhile has no control group.
+    group=$(grep -sE '^0::|:name=systemd:' "/proc/$process/cgroup" | sort -t : -k 3 | tail -n 1) || continue
+    if [[ $group/ == */@("$1"|keepalived-checker.service)/* ]]; then continue; fi
+    found="problem a Keepalived runs outside of $1, process $process,"
+    if [[ $group =~ (docker|libpod|crio|containerd|kubepods).*[-/]([0-9a-f]{12})[0-9a-f]{52} ]]; then
+      echo "$found in the container ${BASH_REMATCH[2]} (${group#*:*:}). These scripts cannot take over from a" \
+        "container. Move Keepalived to the host first, one node at a time: install the package, copy the configuration" \
+        "and its scripts out of the container, remove the container in the tool that deploys it, and start $1."
+    elif [[ $group =~ /system\.slice/(.*/)?([^/]+\.service)$ ]] &&
+      [[ $(systemctl show --property=ExecStart "${BASH_REMATCH[2]}") == *keepalived* ]]; then
+      echo "$found in ${BASH_REMATCH[2]}. If that is the Keepalived to migrate, set" \
+        "KEEPALIVED_UNIT=${BASH_REMATCH[2]} at the top of each script. Otherwise it would keep its VIPs: stop it."
+    else
+      echo "$found and would keep the VIPs. It was not started by a unit of its own: stop it, and start $1."
+    fi
+    return 0
+  done
 }
 
 check_nodes() {
@@ -156,6 +169,10 @@ step_preflight() {
     return 0
   fi
   find_cluster
+  if made_here; then text=; else text=" ${cluster[inside]}"; fi
+  ask_each "${reachable_nodes[*]}" node_find_other_owner "$KEEPALIVED_UNIT" "$text"
+  tell_answers
+  stop_at_problems "Nothing has been changed."
   check_nodes
   check_rollback_script
   run_all "${hooks[more_needs]}"
@@ -183,6 +200,7 @@ step_preflight() {
     return 0
   fi
   find_owners
+  if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_all "${hooks[before_stop]}"; fi
   for resource in "${!placeholders[@]}"; do
     # The scripts would remove it. Real servers behind an LVS director have their address there.
     if [[ ! -e $WORK_DIR/pushed ]]; then

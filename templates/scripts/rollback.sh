@@ -145,6 +145,7 @@ give_back() {
   start_on_holders
   wait_for_return "${up[@]}" ||
     warn "Keepalived runs, but has not taken $missing: is it in FAULT? It is started on the other nodes now."
+  run_all "${hooks[holders_started]}"
   for node in "${reachable_nodes[@]}"; do
     if was "$node" ActiveState=active; then run on "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if was "$node" UnitFileState=enabled; then run on "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi

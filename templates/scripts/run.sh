@@ -108,11 +108,12 @@ doing() { # SENTENCE COMMAND...
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
 }
 
-# Functions that any part adds to a step. Preflight: `more_needs`. Cutover: `after_stop` of Keepalived; `when_managed`,
-# also after an interruption; `as_if`, which print options for crm_simulate. Checks: `place_checks`, also while a node
-# is on standby; `more_checks`. Rollback: `before_return` and `after_return` of the addresses; `at_end`.
-declare -A hooks=([more_needs]='' [after_stop]='' [when_managed]='' [as_if]='' [place_checks]='' [more_checks]=''
-  [before_return]='' [after_return]='' [at_end]='')
+# Functions that any part adds to a step. Preflight: `more_needs`. Cluster: `cluster_ready`. Cutover: `before_stop` of
+# Keepalived, also in preflight; `after_stop`; `when_managed`, also after an interruption; `as_if`, which print options
+# for crm_simulate. Checks: `place_checks`, also while a node is on standby; `more_checks`. Rollback: `before_return` of
+# the addresses; `holders_started`, before Keepalived starts on the other nodes; `after_return`; `at_end`.
+declare -A hooks=([more_needs]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]='' [as_if]=''
+  [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]='' [at_end]='')
 
 run_all() { # "FUNCTION..."
   local each

@@ -47,5 +47,5 @@ it('the scripts of the sample pair stay small, each shared part counted once', (
   );
   const shared = [...parts].reduce((sum, name) => sum + linesOf(scriptParts[name as PartName]), 0);
   expect(parts.size).toBeGreaterThan(15);
-  expect(shared + Math.max(...scripts.map(({ page }) => linesOf(page)))).toBeLessThanOrEqual(3537);
+  expect(shared + Math.max(...scripts.map(({ page }) => linesOf(page)))).toBeLessThanOrEqual(3853);
 });

@@ -66,7 +66,14 @@ stand_in() { # PROGRAM ARGUMENT...
     keepalived) answer keepalived-version ;;
     corosync) echo "Corosync Cluster Engine, version '3.1.7'" ;;
     corosync-cmapctl) answer "$2" ;;
-    crm_simulate) [[ ! -e $STUB_WORLD/no-simulation ]] && answer simulation ;;
+    crm_simulate)
+      if [[ $* == *' --node-fail '* ]]; then
+        simulate_failure "$last"
+      else
+        [[ ! -e $STUB_WORLD/no-simulation ]] && answer simulation
+      fi
+      ;;
+    df | corosync-quorumtool) answer "$name" ;;
     crm_attribute)
       if [[ $* != *' --update '* ]]; then
         answer "$4"
@@ -91,6 +98,15 @@ stand_in() { # PROGRAM ARGUMENT...
 answer() { # FILE
   local text=
   if [[ -f $STUB_WORLD/$1 ]]; then IFS= read -r -d '' text <"$STUB_WORLD/$1" || printf %s "$text"; fi
+}
+
+# Unless the test has laid out another answer, another node starts all resources.
+simulate_failure() { # NODE
+  local line
+  if [[ -f $STUB_WORLD/failover ]]; then answer failover && return 0; fi
+  while read -r line; do
+    if [[ $line =~ ^\<resource\ id=\"([^\"]*) ]]; then echo "  * Move  ${BASH_REMATCH[1]}  ( $1 -> other )"; fi
+  done <"$STUB_WORLD/status"
 }
 
 is_listed() { # FILE LINE
@@ -132,6 +148,8 @@ fi
 # Also after a script has used their names itself.
 make_stand_ins() {
   local path
-  for path in "$STUB_WORLD"/bin/*; do eval "${path##*/}() { stand_in ${path##*/} \"\$@\"; }"; done
+  for path in "$STUB_WORLD"/bin/* df corosync-quorumtool busctl systemd-run mount umount; do
+    eval "${path##*/}() { stand_in ${path##*/} \"\$@\"; }"
+  done
 }
 make_stand_ins

@@ -50,7 +50,7 @@ it('check.sh is not content with a check that is bad or not known on every node'
   );
   expect(lines).toEqual([
     'note    chk_haproxy is bad on lb1',
-    'note    chk_haproxy is not known on lb2',
+    expect.stringMatching(/^NOT OK {2}chk_haproxy reports nothing on lb2/),
     expect.stringMatching(/^NOT OK {2}chk_haproxy is good on no node/),
   ]);
   expect(status).toBe(1);

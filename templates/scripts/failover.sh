@@ -1,0 +1,77 @@
+# Would a failover work right now? These checks are read-only.
+hooks[more_checks]+=' check_failover check_node_health'
+
+# Asks Pacemaker's scheduler what it does if an active node fails. Its answer covers standby, bans, fail counts, failing
+# checks, unmanaged resources and missing fencing.
+check_failover() {
+  local node group candidate candidates resource actions target
+  for node in "${nodes[@]}"; do
+    actions=
+    for group in "${moving_groups[@]}"; do
+      if [[ ${holders[${plan["members $group"]%% *}]:-} != "$node" ]]; then continue; fi
+      candidates=0
+      for candidate in "${nodes[@]}"; do
+        if [[ -z ${plan["avoids $group $candidate"]:-} ]]; then candidates=$((candidates + 1)); fi
+      done
+      if ((candidates < 2)); then say "note    the plan lets $group run only on $node" && continue; fi
+      actions=${actions:-$(crm_simulate --simulate --live-check --node-fail "$node" 2>&1 || true)}
+      for resource in ${pacemaker["parts $group"]:-$group}; do
+        # A line is `* Move RESOURCE ( lb1 -> lb2 )` or `* Start RESOURCE ( lb2 )`.
+        target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
+          sub(/ *\).*/, ""); print $NF }' <<<"$actions")
+        if [[ ${target:-$node} == "$node" ]]; then target= && break; fi
+      done
+      judge "if $node fails, $group moves to $target" \
+        "no failover: if $node fails, Pacemaker starts $resource on no other node (crm_simulate -sL --node-fail $node)" \
+        test -n "$target"
+    done
+  done
+  if [[ -n ${pacemaker[unmanaged]:-} ]] && ! in_maintenance; then
+    for resource in "${planned_ids[@]}"; do
+      if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then bad "Pacemaker does not manage $resource"; fi
+    done
+  fi
+  # The simulation assumes that the cluster keeps its quorum.
+  if [[ $(cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
+    /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
+    bad "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
+  fi
+}
+
+# Finds what keeps a node from taking over although Pacemaker does not know of it.
+check_node_health() {
+  local node resource line places
+  for node in "${reachable_nodes[@]}"; do
+    places=()
+    for resource in "${resources[@]}"; do
+      if [[ -n ${plan["avoids ${plan["group $resource"]} $node"]:-} ]]; then continue; fi
+      # The agent vmac creates its interface only on the active node.
+      if [[ " ${plan[*]} " == *':kp2pcm:vmac '* && ${holders[$resource]:-} != "$node" ]]; then continue; fi
+      places+=("${parameter_of["$resource ip"]} ${plan["place $resource $node"]%/*}")
+    done
+    while read -r line; do bad "$node: $line"; done < <(on "$node" node_find_faults "${places[@]}" || echo 'no answer')
+  done
+}
+
+node_find_faults() { # "VIP INTERFACE"...
+  local interface link primary vips
+  vips=$(printf '%s\n' "${@% *}")
+  # Corosync and Pacemaker need /dev/shm for each connection, and the agents keep their state in /run.
+  { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
+    awk 'NR > 1 && $4 < 4096 { print "the file system " $6 " is full, so the cluster cannot work there" }'
+  for interface in $(printf '%s\n' "${@#* }" | sort -u | grep -vx -e - -e lo); do
+    if ! link=$(ip -o link show dev "$interface" 2>/dev/null); then
+      echo "there is no interface $interface for the VIPs"
+    elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
+      echo "the link of $interface is down, so a VIP cannot be reached there"
+    elif ! grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$interface"}/promote_secondaries; then
+      # The kernel deletes the secondary addresses of a network together with the primary one.
+      for primary in $(ip -o -4 addr show dev "$interface" primary | awk '{ print $4 }' | grep -wF "$vips"); do
+        if ip -o -4 addr show dev "$interface" secondary to "$primary" | grep -vwF "$vips" >/dev/null; then
+          echo "the next move of $primary would also delete the node's own address:" \
+            "sysctl -w net.ipv4.conf.all.promote_secondaries=1"
+        fi
+      done
+    fi
+  done
+}

@@ -1,0 +1,30 @@
+# IPv6 VIPs of ocf:heartbeat:IPaddr2, whose abilities depend on the release of resource-agents.
+hooks[more_needs]+=' check_ipv6_announcements'
+
+check_ipv6_announcements() {
+  ask_each "${reachable_nodes[*]}" node_check_send_ua "${OCF_ROOT:-/usr/lib/ocf}"
+  tell_answers
+}
+
+node_check_send_ua() { # OCF-ROOT
+  local directory
+  if [[ ! -e $1/lib/heartbeat/ocf-directories ]]; then return 0; fi
+  # shellcheck disable=SC2016 # the inner shell expands it
+  directory=$(sh -c '. "$1" && echo "$HA_BIN"' sh "$1/lib/heartbeat/ocf-directories")
+  if [[ -x $directory/send_ua ]]; then return 0; fi
+  echo "warn there is no $directory/send_ua, so IPaddr2 does not announce IPv6 VIPs. After a move, clients can take" \
+    "half a minute to find the new node. Install that program, or translate again with --agents fast."
+}
+
+# IPaddr2 has the parameter nodad since resource-agents 4.12, and pcs refuses a parameter that the agent does not have.
+queue_ipv6_vip() { # FILE WORD...
+  local word words=() agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2
+  for word in "${@:2}"; do
+    if [[ $word == nodad=true && -e $agent ]] && ! grep -q 'name="nodad"' "$agent"; then
+      warn "The installed IPaddr2 has no parameter nodad, so each move of $4 takes about 2 s longer."
+    else
+      words+=("$word")
+    fi
+  done
+  queue pcs -f "$1" "${words[@]}"
+}

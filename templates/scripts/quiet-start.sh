@@ -1,0 +1,104 @@
+# A Keepalived that starts runs notify_backup, and notify_master some seconds later. A service that these scripts control
+# would be down in between. So the active nodes start Keepalived without notify scripts: copies of its files without
+# these lines are mounted over the files. When Keepalived holds the VIPs, it reloads the real files, which runs no script.
+hooks[before_return]+=' hide_notify_scripts'
+hooks[holders_started]+=' restore_notify_scripts'
+
+# By node whose notify scripts are hidden, the VIPs that it held before Keepalived started.
+declare -A held_before=()
+
+list_held_vips() { # NODE
+  local resource
+  for resource in "${resources[@]}"; do
+    if [[ -n ${plan["group $resource"]:-} && ${holders[$resource]:-} == "$1" ]]; then printf '%s ' "$resource"; fi
+  done
+}
+
+hide_notify_scripts() {
+  local node group active=() displaced=''
+  for node in "${reachable_nodes[@]}"; do
+    if [[ -n $(list_held_vips "$node") ]]; then active+=("$node"); fi
+  done
+  for group in "${moving_groups[@]}"; do
+    node=${holders[${plan["members $group"]%% *}]:-}
+    if [[ -n $node && $node != "$(best_of "$group")" ]]; then displaced=$group; fi
+  done
+  # Active nodes start Keepalived together and elect a MASTER at once. A VIP that moves needs its scripts.
+  if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
+    warn "$displaced is not on its preferred node. Keepalived runs its notify scripts as at each start, so the services" \
+      "that they control are down for some seconds."
+    return 0
+  fi
+  for node in "${active[@]}"; do
+    if runs_keepalived "$node"; then continue; fi
+    held_before[$node]=$(list_held_vips "$node")
+    run on "$node" node_hide_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
+      warn "Keepalived runs its notify scripts on $node as at each start, so their services are down for some seconds."
+  done
+}
+
+# Every node is asked, because an interrupted run may have hidden the scripts. If VRRP has moved a VIP meanwhile, a
+# restart of Keepalived runs the scripts for the new state.
+restore_notify_scripts() {
+  local node action
+  if [[ $dry_run == no ]]; then look; fi
+  for node in "${reachable_nodes[@]}"; do
+    action=reload
+    if [[ -v held_before[$node] && ${held_before[$node]} != "$(list_held_vips "$node")" ]]; then action=restart; fi
+    run on "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
+  done
+}
+
+# Prints these files and all files that they include. Fails at an include that only Keepalived can expand.
+node_list_included_files() { # DEPTH FILE...
+  local file pattern found
+  if (($1 > 10)); then return 1; fi
+  for file in "${@:2}"; do
+    if [[ ! -f $file ]]; then continue; fi
+    realpath "$file"
+    while read -r pattern; do
+      if [[ $pattern == *[\$\{]* ]]; then return 1; fi
+      if [[ $pattern != /* ]]; then pattern=${file%/*}/$pattern; fi
+      mapfile -t found < <(compgen -G "$pattern")
+      node_list_included_files "$(($1 + 1))" "${found[@]}" || return 1
+    done < <(sed -nE 's/^\s*(@\S+\s+)?include[a-z]?\s+"?([^"[:space:]]+).*/\2/p' "$file")
+  done
+}
+
+# A timer restores the scripts if rollback.sh is interrupted. The mounts do not survive a reboot.
+node_hide_notify_scripts() { # UNIT SECONDS
+  local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
+  local line="^\s*(@\S+\s+)?$keyword"
+  node_restore_notify_scripts "$1" reload
+  file=$(node_find_config_file)
+  files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
+  if [[ -z $files ]]; then return 1; fi
+  mapfile -t files <<<"$files"
+  # All scripts must be hidden or none: notify_backup without notify_master would leave a service stopped.
+  if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
+  install -d -m 700 "$directory"
+  printf '%s\n' "${files[@]}" >"$directory/files"
+  { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
+  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$2" bash "$directory/restore"
+  for file in "${files[@]}"; do
+    count=$((count + 1))
+    # The copy keeps the owner, the mode and the SELinux context.
+    if ! { cp --preserve=all "$file" "$directory/$count" && sed -E "s/$line.*//" "$file" >"$directory/$count" &&
+      mount --bind "$directory/$count" "$file"; }; then
+      node_restore_notify_scripts "$1" reload
+      return 1
+    fi
+  done
+}
+
+node_restore_notify_scripts() { # UNIT reload|restart
+  local file count=0 directory=/run/kp2pcm-quiet-start
+  if [[ ! -e $directory/files ]]; then return 0; fi
+  while IFS= read -r file; do
+    count=$((count + 1))
+    if [[ $file -ef $directory/$count ]]; then umount --lazy "$file"; fi
+  done <"$directory/files"
+  if systemctl is-active --quiet "$1"; then systemctl "$2" "$1"; fi
+  systemctl stop kp2pcm-quiet-start.timer 2>/dev/null || true
+  rm -rf "$directory"
+}

@@ -1,0 +1,144 @@
+# Check and notify scripts: finds those that would cause an outage at the cutover, while Keepalived still runs.
+hooks[before_stop]+=' try_scripts'
+hooks[when_managed]+=' wait_for_first_results'
+
+# Pacemaker runs no check before Keepalived is killed. A check that works only under Keepalived would then take the VIP
+# down. So each check runs once on the node whose VIPs depend on it.
+try_scripts() {
+  local item id group node name words
+  ask_each "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
+  tell_answers
+  for item in $(list_check_attributes); do
+    id=${plan["tracker $item"]}
+    # With `weight 0 reverse` it is success that forbids a node.
+    if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
+    for node in $(for group in ${plan["needed $item"]}; do echo "${owner_of[$group]:-}"; done | sort -u); do
+      if ! is_reachable "$node" || [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
+      words=()
+      for name in command user group timeout; do
+        words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
+      done
+      ask_each "$node" node_try_check "$id" "${words[@]}"
+      tell_answers
+    done
+  done
+}
+
+list_check_attributes() {
+  local item id
+  for item in ${plan[watched]}; do
+    id=${plan["tracker $item"]}
+    if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:track && -n ${parameter_of["$id command"]:-} ]]; then echo "$item"; fi
+  done
+}
+
+# A node whose check has not reported yet loses points, so the groups stay pinned until slow checks have a result.
+wait_for_first_results() {
+  local item id node seconds began=$SECONDS
+  if [[ $dry_run == yes ]]; then return 0; fi
+  read_cluster "$this_node"
+  for item in $(list_check_attributes); do
+    id=${plan["tracker $item"]}
+    seconds=${parameter_of["$id timeout"]:-10}
+    for node in "${nodes[@]}"; do
+      if [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
+      while [[ $(state_on "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
+        sleep 1
+        read_cluster "$this_node"
+      done
+    done
+  done
+}
+
+# The kernel sends SIGTERM to Keepalived's children when Keepalived dies, whatever control group they are in.
+node_find_foreground_scripts() { # UNIT
+  local kind pid seconds name
+  node_list_started_processes "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
+    if [[ $kind == daemon ]] && ((seconds >= 2)); then
+      echo "say $name (process $pid) was started by a script of Keepalived, and keeps running."
+    elif [[ $kind == script ]] && ((seconds >= 10)); then
+      echo "problem $name (process $pid) has run for $seconds s as a child of Keepalived, and would die with it. Wait" \
+        "until it ends. If it is a service, let the script start it with systemctl or setsid -f, and restart it that way."
+    fi
+  done
+}
+
+# Prints a problem if the check fails now, or would fail without Keepalived.
+node_try_check() { # ID COMMAND USER GROUP TIMEOUT
+  local words file status=0 user=${3:-root}
+  local asks='\b(pgrep|pidof|is-active|killall -0)( -\S+)* keepalived(\.service)?($|[ ;&|)>`])'
+  # kp2pcm has quoted each word of the command.
+  eval "words=($2)"
+  if [[ -z $3 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
+  file=$(type -P -- "${words[0]}") || return 0
+  if [[ -n $(node_explain_exec_error "$file") ]]; then
+    return 0
+  elif grep -E "^[^#]*$asks" < <(echo "${words[*]}" && grep -I '' "$file") | grep -vw kill >/dev/null; then
+    echo "problem the check $1 asks whether Keepalived runs. After the cutover it would fail on every node, and" \
+      "Pacemaker would stop the VIPs. Take that out of the check."
+  else
+    # shellcheck disable=SC2016 # the inner shell expands it
+    env -i 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
+      sh -ac 'if [ -e "$0" ]; then . "$0"; fi; exec "$@"' /etc/kp2pcm/environment \
+      chroot --userspec="$user${4:+:$4}" --groups='' / \
+      timeout --kill-after=2 "${5:-10}" "${words[@]}" </dev/null &>/dev/null || status=$?
+    if ((status == 0)); then return 0; fi
+    echo "problem the check $1 ends with status $status as $user, so Pacemaker would stop the VIPs that Keepalived holds" \
+      "here. If it needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
+  fi
+}
+
+# Prints why the kernel refuses to execute a file, or nothing.
+node_explain_exec_error() { # FILE
+  local line interpreter
+  line=$(head -c 256 "$1" | tr -d '\0' | sed -n 1p)
+  read -r interpreter _ <<<"${line#'#!'}"
+  if [[ $line == $'\177ELF'* ]]; then
+    return 0
+  elif [[ $line != '#!'* ]]; then
+    # A Keepalived that is built with libmagic, as on RHEL, lets sh run such a file.
+    grep -qs libmagic "$(type -P keepalived)" || echo 'does not begin with #!'
+  elif [[ $interpreter == *$'\r' ]]; then
+    echo 'has Windows line endings (CRLF)'
+  elif [[ ! -x $interpreter ]]; then
+    echo 'names an interpreter that is not installed'
+  fi
+}
+
+# As Keepalived runs a script, with its user's group alone.
+node_check_file() { # USER GROUP run|read|look FILE
+  local reason user=${1:-root} sign=-x file=$4
+  if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
+  if [[ $3 == read ]]; then sign=-r; fi
+  if [[ $file != */* ]]; then file=$(type -P -- "$file" || true); fi
+  if ! node_look_into "$3" "$file"; then return 0; fi
+  if [[ ! -f $file ]]; then
+    echo "problem there is no $4. Put it there, or take it out of the configuration and translate again."
+  elif ! id -- "$user" >/dev/null 2>&1; then
+    echo "problem there is no account $user, so $4 has never run. Create it, or change script_user and translate again."
+  elif ! chroot --userspec="$user${2:+:$2}" --groups='' / test "$sign" "$file"; then
+    echo "problem there is $4, and its user may not run it: see the permissions of the file and of its directories."
+  elif [[ $3 == run ]]; then
+    node_explain_exec_error "$file" |
+      while read -r reason; do
+        echo "warn $4 $reason, so it has never run. As a check it counts as succeeded, in Keepalived and in the cluster."
+      done
+  fi
+}
+
+# What a script does to Keepalived, by the expressions that src/keepalived/tracking/keepalived-calls.ts has too.
+node_look_into() { # run|read|look FILE
+  local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
+  local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
+  # shellcheck disable=SC2016 # it looks for $(
+  local end='(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) '$of'|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived'
+  LC_ALL=C grep -sI '' "$2" | LC_ALL=C sed -E 's/\s+/ /g; s/(^| )#.*//; s/"(\$\([^"]*\)|[^" ]*)"/\1/g
+    s/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/;\3;/g; s/"[^"]*"|\x27[^\x27]*\x27//g
+    s/\b(echo|printf|logger) [^;&|]*//g; s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
+    s/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)//g
+    s~.*'"$start"'.*~problem starts Keepalived, which would run beside Pacemaker. Take that out of the script.~
+    s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived: with Pacemaker that moves no address.~
+    /^(problem|warn) /!s/.*//' | grep -n . |
+    while IFS=: read -r line text; do echo "${text%% *} $2:$line ${text#* }"; done || true
+  [[ $1 != look ]]
+}

@@ -1,0 +1,58 @@
+"""http-client.py ADDRESS PORT...: sends HTTP requests to a VIP.
+
+The client opens a new connection to each port every 20 ms. It prints a line when it has begun, and JSON when its
+standard input ends.
+"""
+
+import asyncio
+import json
+import sys
+import time
+from typing import Dict, List, Tuple
+
+INTERVAL_S = 0.02
+# The kernel would repeat a lost SYN after a second, which would hide the loss.
+TIMEOUT_S = 0.9
+
+
+async def send_request(address: str, port: int) -> bool:
+    reader, writer = await asyncio.open_connection(address, port)
+    try:
+        writer.write(b"GET / HTTP/1.0\r\n\r\n")
+        return b" 200 " in await reader.readline()
+    finally:
+        writer.close()
+
+
+async def time_request(address: str, port: int) -> Tuple[float, bool]:
+    began = time.monotonic()
+    try:
+        return began, await asyncio.wait_for(send_request(address, port), TIMEOUT_S)
+    except (OSError, asyncio.TimeoutError):
+        return began, False
+
+
+def summarize(port: int, results: List[Tuple[float, bool]]) -> Dict[str, int]:
+    longest_s, failing_since = 0.0, None
+    for began, succeeded in results:
+        if succeeded:
+            failing_since = None
+        else:
+            failing_since = began if failing_since is None else failing_since
+            longest_s = max(longest_s, began - failing_since + INTERVAL_S)
+    failed = sum(not succeeded for _, succeeded in results)
+    return {"port": port, "sent": len(results), "failed": failed, "longestGapMs": round(longest_s * 1000)}
+
+
+async def ask(address: str, ports: List[int]) -> None:
+    ended = asyncio.get_running_loop().run_in_executor(None, sys.stdin.read)
+    tasks = {port: [] for port in ports}  # type: Dict[int, list]
+    print("ready", flush=True)
+    while not ended.done():
+        for port in ports:
+            tasks[port].append(asyncio.ensure_future(time_request(address, port)))
+        await asyncio.sleep(INTERVAL_S)
+    print(json.dumps([summarize(port, await asyncio.gather(*tasks[port])) for port in ports]))
+
+
+asyncio.run(ask(sys.argv[1], [int(port) for port in sys.argv[2:]]))
