@@ -32,19 +32,19 @@ function writeFile(stream: NodeJS.WriteStream & { readonly fd: number }, text: s
   }
 }
 
-/** Next to the program, or where a package for Linux has it. */
+/** Reads the page that the npm package has next to the program. */
 function installedPage(): string | undefined {
-  const directories = [
-    ifReadable(() => dirname(realpathSync(process.argv[1] ?? ''))),
-    join(dirname(process.execPath), '../share/kp2pcm'),
-  ];
-  return directories
-    .map((directory = '') => ifReadable(() => readFileSync(join(directory, 'kp2pcm.html'), 'utf8')))
-    .find((text) => text !== undefined);
+  return ifReadable(() =>
+    readFileSync(join(dirname(realpathSync(process.argv[1] ?? '')), 'kp2pcm.html'), 'utf8'),
+  );
 }
 
-/** Runs the command line on this process. */
-export function start(): void {
+/**
+ * Runs the command line on this process.
+ *
+ * @param page returns the page for browsers; the single executable has it inside
+ */
+export function start(page: () => string | undefined = installedPage): void {
   process.stdout.on('error', leave);
   // The generated file is still written, and the exit code shows the result.
   process.stderr.on('error', () => {});
@@ -58,7 +58,7 @@ export function start(): void {
     },
     cwd: process.cwd(),
     env: process.env,
-    page: installedPage,
+    page,
   }).then((exitCode) => {
     process.exitCode = exitCode;
   });

@@ -40,13 +40,12 @@ function fillUsr(usr: string, npmPackage: string, processor: Processor, scratch:
   cpSync(npmPackage, documents, { recursive: true });
   const read = (path: string) => readFileSync(join(npmPackage, path), 'utf8');
   for (const path of ['dist', 'LICENSE', 'package.json']) rmSync(join(documents, path), { recursive: true });
-  write('share/kp2pcm/kp2pcm.html', read('dist/kp2pcm.html'));
   write('share/man/man1/kp2pcm.1.gz', gzipSync(manPage(), { level: 9 }));
   write('share/bash-completion/completions/kp2pcm', bashCompletion());
   write('share/zsh/vendor-completions/_kp2pcm', zshCompletion());
   write('share/fish/vendor_completions.d/kp2pcm.fish', fishCompletion());
   mkdirSync(join(usr, 'bin'));
-  const nodeLicence = writeExecutable(join(usr, 'bin/kp2pcm'), read('dist/program.cjs'), processor, scratch);
+  const nodeLicence = writeExecutable(join(usr, 'bin/kp2pcm'), join(npmPackage, 'dist'), processor, scratch);
   write('share/doc/kp2pcm/third-party.txt', [read('dist/LICENSES.txt'), nodeLicence].join('\n'));
   write(
     'share/doc/kp2pcm/copyright',

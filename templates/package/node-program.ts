@@ -34,18 +34,13 @@ function fetched(folder: string, name: string, version: string, sum: string): st
 }
 
 /**
- * Writes one executable of Node and the program, for Linux.
+ * Writes one executable of Node, the program and the page, for Linux.
  *
- * @param program the text of dist/program.cjs, which the build has wrapped into a function
+ * @param dist the directory of the build, with program.cjs and the page
  * @param folder where the packages of npm are kept
  * @returns the licences of Node and of all that it holds
  */
-export function writeExecutable(
-  target: string,
-  program: string,
-  processor: Processor,
-  folder: string,
-): string {
+export function writeExecutable(target: string, dist: string, processor: Processor, folder: string): string {
   const fetchNode = (of: Processor) => fetched(folder, `node-linux-${of}`, nodeVersion, nodes[of]);
   const own = process.arch === 'arm64' ? 'arm64' : 'x64';
   const builder = join(fetchNode(own), 'bin/node');
@@ -53,11 +48,15 @@ export function writeExecutable(
   const run = (...words: string[]) => execFileSync(builder, words, { cwd: folder, stdio: 'pipe' });
   // The executable holds this name.
   const main = 'kp2pcm.cjs';
-  const started = `const it = { exports: {} };\n${program}(require, it, it.exports);\nit.exports.start();\n`;
+  // The build has wrapped the program into a function.
+  const program = readFileSync(join(dist, 'program.cjs'), 'utf8');
+  const readPage = "() => require('node:sea').getAsset('kp2pcm.html', 'utf8')";
+  const started = `const it = { exports: {} };\n${program}(require, it, it.exports);\nit.exports.start(${readPage});\n`;
   writeFileSync(join(folder, main), started);
   const settings = {
     main,
     output: 'blob',
+    assets: { 'kp2pcm.html': resolve(dist, 'kp2pcm.html') },
     disableExperimentalSEAWarning: true,
     // Compiled code saves a fifth of a run, and is only for the processor that made it.
     useCodeCache: processor === own,

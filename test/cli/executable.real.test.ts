@@ -15,13 +15,12 @@ const isPossible =
   ['chroot', 'ldd'].every(requireTool) && requireRoot('the program runs in a root of its own');
 
 describe.skipIf(!isPossible)('the executable', () => {
-  it('translates where there is no Node, as the package of npm does', () => {
+  it('translates and prints the page where there is no Node and no other file, as the package of npm does', () => {
     const [dist, root] = [join(folder, 'dist'), join(folder, 'root')];
     execFileSync(process.execPath, ['build.mjs', dist], { cwd: project, stdio: 'pipe' });
     mkdirSync(root);
-    const program = readFileSync(join(dist, 'program.cjs'), 'utf8');
     const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
-    writeExecutable(join(root, 'kp2pcm'), program, processor, folder);
+    writeExecutable(join(root, 'kp2pcm'), dist, processor, folder);
     const libraries =
       execFileSync('ldd', [join(root, 'kp2pcm')], { encoding: 'utf8' }).match(/\/lib\S+/g) ?? [];
     for (const path of libraries) {
@@ -31,11 +30,20 @@ describe.skipIf(!isPossible)('the executable', () => {
     const sample = join(project, 'fixtures/start/haproxy-pair');
     cpSync(sample, join(root, 'sample'), { recursive: true });
     const run = (program: string, ...words: string[]) => {
-      const { status, stdout, stderr } = spawnSync(program, words, { cwd: sample, encoding: 'utf8' });
+      const { status, stdout, stderr } = spawnSync(program, words, {
+        cwd: sample,
+        encoding: 'utf8',
+        maxBuffer: 2 ** 24,
+      });
       return { status, stdout, stderr };
     };
     const expected = run(join(dist, 'kp2pcm.cjs'), 'lb1.conf', 'lb2.conf');
     expect(expected.status).toBe(0);
     expect(run('chroot', root, '/kp2pcm', 'sample/lb1.conf', 'sample/lb2.conf')).toEqual(expected);
+    const page = run('chroot', root, '/kp2pcm', 'page');
+    expect([page.stderr, page.stdout === readFileSync(join(dist, 'kp2pcm.html'), 'utf8')]).toEqual([
+      '',
+      true,
+    ]);
   });
 });
