@@ -58,6 +58,7 @@ export {
 export { type Comparison, renderText as renderComparison } from './diff/render.ts';
 export { emitArtefacts } from './emit/artefacts.ts';
 export { type ConfigDocument, configFormat, emitConfig } from './emit/config-document.ts';
+export { gitAttributesName, renderGitAttributes } from './emit/git-attributes.ts';
 export { checksumsFile, checksumsName } from './emit/scripts.ts';
 export { emitTarget } from './emit/target.ts';
 export type { ElectionGroup } from './keepalived/election.ts';

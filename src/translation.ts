@@ -14,6 +14,8 @@ export interface NodeInput {
   readonly name: string;
   /** Its main configuration file, in the file tree's terms. */
   readonly path: string;
+  /** The same file as the user would name it in a command. Absent: as `path`. */
+  readonly givenAs?: string;
   /** False when the name was not given: it is an assumption, and an editable variable in the scripts. */
   readonly named: boolean;
   /** How absolute paths in its includes are resolved. Absent: as paths of the file tree. */

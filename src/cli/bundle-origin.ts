@@ -3,10 +3,12 @@ import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { comparePlans } from '../diff/compare-plans.ts';
+import { hasOtherConfiguration } from '../diff/configuration-changes.ts';
+import { isSameBuild } from '../diff/script-changes.ts';
+import { type BuildIdentity, describeBuild, thisBuild } from '../emit/build-identity.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { version } from '../version.ts';
 import { damageOf, savedText } from './disk-file-tree.ts';
 import { ifReadable } from './if-readable.ts';
 import { shellPipe, splitWord } from './inputs.ts';
@@ -34,7 +36,7 @@ export function givenArguments({ words, options, io }: Session): string[] | unde
   return isPassing ? undefined : argumentsOf(words, options, io.cwd);
 }
 
-function argumentsOf(words: readonly string[], options: Options, cwd: string): string[] {
+export function argumentsOf(words: readonly string[], options: Options, cwd: string): string[] {
   const flags = Object.entries(options).flatMap(([name, value]) => {
     if (passing.has(name) || value === undefined) return [];
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -50,14 +52,41 @@ function fromHere(file: string, cwd: string): string {
   return isAbsolute(file) ? relative(cwd, file).split(sep).join('/') : file;
 }
 
-function checksumsText(directory: string): string {
+export function readChecksumsText(directory: string): string {
   return ifReadable(() => savedText(join(directory, checksumsName))) ?? '';
 }
 
 /** What the first line of a bundle's kp2pcm.sha256 says; nothing if it has none, as up to 0.1.0. */
 function originOf(directory: string) {
-  const [, writtenBy, given] = /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(checksumsText(directory)) ?? [];
+  const [, writtenBy, given] =
+    /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(readChecksumsText(directory)) ?? [];
   return { writtenBy, given };
+}
+
+/** Returns the kp2pcm that wrote an output directory, or undefined if the directory does not say. */
+export function readBuild(directory: string): BuildIdentity | undefined {
+  const { writtenBy: version } = originOf(directory);
+  const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
+  return version === undefined ? undefined : { version, ...(scriptCode !== undefined && { scriptCode }) };
+}
+
+/**
+ * Returns the files and options with which an output directory was written.
+ *
+ * @param shown the name of the directory in a message
+ */
+export function readRememberedArguments(directory: string, shown: string): ReturnType<typeof readArguments> {
+  const { given } = originOf(directory);
+  if (given === undefined) {
+    const damage = damageOf(readChecksumsText(directory));
+    const why =
+      damage === undefined ? 'does not say from which files it was written' : `cannot be used: ${damage}`;
+    return { problem: `${checksumsName} in '${shown}' ${why}` };
+  }
+  const found = readArguments(given);
+  return 'problem' in found
+    ? { problem: `the first line of ${checksumsName} in '${shown}' cannot be used: ${found.problem}` }
+    : found;
 }
 
 /** `--check` without files: the session with the files and options that the bundle was written with. */
@@ -65,16 +94,8 @@ export function remembered(session: Session, directory: string): Session | Comma
   const { output = '' } = session.options;
   const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
   const refuse = (summary: string, help = nameThem) => wrongUse(useFindings.notRemembered, { summary, help });
-  const { given } = originOf(directory);
-  if (given === undefined) {
-    const damage = damageOf(checksumsText(directory));
-    const why =
-      damage === undefined ? 'does not say from which files it was written' : `cannot be used: ${damage}`;
-    return refuse(`${checksumsName} in '${output}' ${why}`);
-  }
-  const found = readArguments(given);
-  if ('problem' in found)
-    return refuse(`the first line of ${checksumsName} in '${output}' cannot be used: ${found.problem}`);
+  const found = readRememberedArguments(directory, output);
+  if ('problem' in found) return refuse(found.problem);
   const missing = found.words.find((word) => !existsSync(resolve(session.io.cwd, splitWord(word).file)));
   if (missing !== undefined)
     return refuse(
@@ -119,21 +140,35 @@ export async function missedOptions(plan: Plan, directory: string, session: Tran
   return said;
 }
 
-/** Why a bundle differs from what would be written now, as far as its checksums and its first line tell. */
-export function reasonsOfDifference(directory: string, output: string, hasOtherPlan: boolean): Diagnostic[] {
+/** Why a bundle differs from what would be written now, as far as its checksums, its first lines and its plan tell. */
+export function reasonsOfDifference(
+  directory: string,
+  output: string,
+  stored: Plan | undefined,
+  plan: Plan,
+): Diagnostic[] {
   const said: Diagnostic[] = [];
-  const say = (summary: string, help = 'write the directory again with -o, and review the difference') =>
+  const regenerate = 'write the directory again with kp2pcm regenerate, and review the difference';
+  const say = (summary: string, help = regenerate) =>
     said.push(report(useFindings.bundleDiffers, { summary, help }));
-  const { writtenBy } = originOf(directory);
+  const build = readBuild(directory);
   const altered = alteredFiles(directory).join(', ');
   if (altered !== '')
     say(`not as kp2pcm wrote it in '${output}': ${altered}`, 'restore the file, or use --overwrite');
-  if (hasOtherPlan || (writtenBy === version && altered === ''))
-    say(`the configuration or an option has changed since '${output}' was written`);
-  if (writtenBy !== version) {
-    const other = writtenBy === undefined ? 'an earlier release of kp2pcm' : `kp2pcm ${writtenBy}`;
-    const alone = hasOtherPlan ? '' : ': that alone may be the difference';
-    say(`${other} wrote '${output}', and this is ${version}${alone}`);
+  const changed = `the configuration or an option has changed since '${output}' was written`;
+  if (isSameBuild(build, thisBuild)) {
+    if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) say(changed);
+    return said;
   }
+  // Another build may make another plan of the same configuration, so a different plan proves nothing here.
+  const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
+  if (hasChanged) say(changed);
+  const describe = (one: BuildIdentity): string =>
+    build?.version === thisBuild.version ? describeBuild(one) : one.version;
+  const other = build ? `kp2pcm ${describe(build)}` : 'an earlier release of kp2pcm';
+  const current = describe(thisBuild);
+  say(
+    `${other} wrote '${output}', and this is ${current}${hasChanged ? '' : ': that alone may be the difference'}`,
+  );
   return said;
 }

@@ -215,6 +215,15 @@ export function namesIn(directory: string): string[] | undefined {
   return ifReadable(() => readdirSync(directory).sort(compareText));
 }
 
+/** Returns the sorted names of the directories that a search enters: no hidden ones, no node_modules, and no symbolic links. */
+export function listSubdirectories(directory: string): string[] {
+  const entries = ifReadable(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+  return entries
+    .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules')
+    .map(({ name }) => name)
+    .sort(compareText);
+}
+
 /** The text of a file that kp2pcm wrote, however an editor or git has saved it. */
 export function savedText(path: string): string {
   const bytes = readFileSync(path);

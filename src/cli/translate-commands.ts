@@ -2,9 +2,11 @@ import { join, resolve } from 'node:path';
 import { doubtfulIncludes } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
-import { type ComparedArtefact, comparePlans } from '../diff/compare-plans.ts';
+import type { ComparedArtefact } from '../diff/compare-plans.ts';
 import { emitArtefacts } from '../emit/artefacts.ts';
+import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
+import { renderGitAttributes } from '../emit/git-attributes.ts';
 import { countFates, fatesInWords, groupFates } from '../emit/report-fates.ts';
 import { checksumOf } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
@@ -13,8 +15,8 @@ import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
 import { givenArguments, missedOptions, reasonsOfDifference, remembered } from './bundle-origin.ts';
-import { compare, loadBundle, readBundle } from './diff-command.ts';
-import { ifReadable } from './if-readable.ts';
+import { compare } from './diff-command.ts';
+import { loadBundle, readBundle, withEarlierPlan } from './read-bundle.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
 import { changedLines, type EditedFile, writeBundle } from './write-bundle.ts';
@@ -31,9 +33,9 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
       const { document, ...said } = describeNodes(input);
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
-  const earlierPlan = directory === undefined ? undefined : ifReadable(() => readBundle(directory).plan);
+  const request = directory === undefined ? session : withEarlierPlan(session, directory);
   const finish = directory === undefined ? print : check ? compareBundle : replaceBundle;
-  const result = await withPlan({ ...session, earlierPlan }, finish);
+  const result = await withPlan(request, finish);
   // Programs get all, and so does whoever has asked that a message decide the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
@@ -122,7 +124,11 @@ async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<C
   const directory = resolve(io.cwd, output);
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const missed = await missedOptions(plan, directory, session);
-  const result = writeBundle(directory, artefacts, { overwrite, given: givenArguments(session) });
+  const result = writeBundle(directory, artefacts, {
+    overwrite,
+    given: givenArguments(session),
+    gitAttributes: renderGitAttributes(plan.plain ?? false),
+  });
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
@@ -185,7 +191,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
         }),
       ],
     };
-  const result = compare(committed, { plan, artefacts }, session);
+  const result = compare(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
   // A lost run bit is no work of a release or a configuration.
@@ -193,8 +199,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
   if (committed.artefacts.length === 0 || isOnlyMode) return result;
-  const hasOtherPlan = committed.plan !== undefined && comparePlans(committed.plan, plan).length > 0;
-  return { ...result, diagnostics: reasonsOfDifference(directory, output, hasOtherPlan) };
+  return { ...result, diagnostics: reasonsOfDifference(directory, output, committed.plan, plan) };
 }
 
 /** Whether nothing else is different. */

@@ -57,19 +57,20 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
     return file === undefined ? [] : [posix.dirname(file)];
   });
   const { companion: _file, ...options } = wishes;
+  // Pipes have names in angle brackets.
+  const pathOf = (file: string): string =>
+    file.startsWith('<') || posix.isAbsolute(file)
+      ? file
+      : pathFrom(cwd, files.get(file) ?? resolve(root, file));
   return {
     input: {
-      nodes: nodes.map((node) => ({ ...node, path: shownAs(node.path) })),
+      nodes: nodes.map((node) => ({ ...node, path: shownAs(node.path), givenAs: pathOf(node.path) })),
       files: diskFileTree({ root, directories, trees, given }),
       options: { ...options, ...(earlierPlan && { earlierPlan }) },
     },
     root,
     configurations: [...files.values()].filter((path) => path !== undefined),
-    // Pipes have names in angle brackets.
-    pathOf: (file) =>
-      file.startsWith('<') || posix.isAbsolute(file)
-        ? file
-        : pathFrom(cwd, files.get(file) ?? resolve(root, file)),
+    pathOf,
   };
 }
 

@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gitAttributesName, isOwnGitAttributes } from '../emit/git-attributes.ts';
 import { checksumOf, checksumsFile, checksumsName } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
 import type { Artefact, ArtefactName } from '../translation.ts';
@@ -35,6 +36,8 @@ interface WriteOptions {
   readonly overwrite?: boolean | undefined;
   /** The arguments that kp2pcm.sha256 remembers. */
   readonly given?: readonly string[] | undefined;
+  /** The text of .gitattributes. It is not written if the user has a file of that name there. */
+  readonly gitAttributes?: string;
   /** A test makes it fail. */
   readonly rename?: typeof renameSync;
 }
@@ -47,7 +50,7 @@ interface WriteOptions {
 export function writeBundle(
   directory: string,
   artefacts: readonly Artefact[],
-  { overwrite, given, rename = renameSync }: WriteOptions = {},
+  { overwrite, given, gitAttributes, rename = renameSync }: WriteOptions = {},
 ): BundleResult {
   let created: string | undefined;
   let staging: string | undefined;
@@ -60,7 +63,9 @@ export function writeBundle(
     if (surely.length > 0 && !overwrite) return { kind: 'edited', files: surely };
     staging = mkdtempSync(join(directory, '.kp2pcm-'));
     const checksums = { name: checksumsName, text: checksumsFile(artefacts, given), executable: false };
-    const files = [...artefacts, checksums];
+    const files: NewFile[] = [...artefacts, checksums];
+    if (gitAttributes !== undefined && mayWriteGitAttributes(directory))
+      files.push({ name: gitAttributesName, text: gitAttributes, executable: false });
     for (const file of files) stage(staging, file);
     const copies = new Map(edited.map(({ name }) => [freeName(directory, name), name]));
     replaceAll(directory, staging, files, copies, rename);
@@ -76,6 +81,12 @@ export function writeBundle(
   }
 }
 
+function mayWriteGitAttributes(directory: string): boolean {
+  const path = join(directory, gitAttributesName);
+  const entry = entryAt(path);
+  return entry === undefined || (entry.isFile() && isOwnGitAttributes(ifReadable(() => textOf(path)) ?? ''));
+}
+
 /** Returns the first one that was missing. The recursive mkdir of Node 20 never ends in /proc, where none can be made. */
 function makeDirectory(directory: string): string | undefined {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
@@ -89,14 +100,19 @@ function makeDirectory(directory: string): string | undefined {
  * since names such as backup.sh and check.sh are common.
  */
 function foreignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
-  // Also in one that an editor or an unfinished merge has damaged.
-  const plan = ifReadable(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
-  const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
-  const own = format === planFormat.replace(/\d+$/, '');
+  const own = hasOwnPlan(directory);
   return artefacts.find(({ name }) => {
     const stats = entryAt(join(directory, name));
     return stats !== undefined && !(own && (stats.isFile() || stats.isSymbolicLink()));
   })?.name;
+}
+
+/** True if the directory has a plan.json of kp2pcm. */
+export function hasOwnPlan(directory: string): boolean {
+  // Also in one that an editor or an unfinished merge has damaged.
+  const plan = ifReadable(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
+  const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
+  return format === planFormat.replace(/\d+$/, '');
 }
 
 /** Also a link that leads nowhere. */

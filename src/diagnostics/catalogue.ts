@@ -39,13 +39,19 @@ export const useFindings = findings({
   copyKept: `KP457 note: a copy of a former file is kept
     The replaced file may contain your changes: it differs from what kp2pcm wrote, or was written by 0.1.0, which stored no checksums.`,
   notRemembered: `KP458 error: a bundle does not say from which files it was written
-    --check without files reads them, and the options, from the first line of kp2pcm.sha256. A bundle of 0.1.0 has no such line, nor one whose configuration came through a pipe. Name the files and options, or write the directory again with -o. Relative names start at the working directory, as at the last time.`,
+    kp2pcm regenerate, and --check without files, read the files, and the options, from the first line of kp2pcm.sha256. A bundle of 0.1.0 has no such line, nor one whose configuration came through a pipe. Name the files and options, or write the directory again with -o. Relative names start at the working directory, as at the last time.`,
   bundleDiffers: `KP459 error: a committed bundle is not up to date
-    The checksums in kp2pcm.sha256 show whether files were edited, and its first line which release of kp2pcm wrote them. Another release may write other texts for the same configuration. Otherwise the configuration, kp2pcm.yaml or an option has changed.`,
+    The checksums in kp2pcm.sha256 show whether files were edited, and its first two lines show which version of kp2pcm wrote them, with the checksum of its script code. Another version may write other scripts and another plan for the same configuration. Otherwise the configuration, kp2pcm.yaml or an option has changed.`,
   optionLeftOut: `KP461 warning: an option is missing with which the directory was written before
     kp2pcm.sha256 has the options of the last time. The files were written without this one, as told, and that changes the plan, which migrate.sh brings to a running cluster too. To keep the effect, write the directory again with the option.`,
   noPage: `KP460 error: the page cannot be written
     kp2pcm page prints kp2pcm.html, which is installed with the program, and puts the given configurations into it. They must be translatable, with lines of at most 2000 characters.`,
+  severalClusters: `KP470 warning: the hosts look like several clusters
+    The given hosts form groups that share no virtual IP address. kp2pcm makes one Pacemaker cluster of all hosts that it is given, so unrelated services would share one quorum and one configuration. Translate each group separately with the commands in the message. kp2pcm survey gives an overview of many hosts. If you do want one cluster, accept the warning in kp2pcm.yaml.`,
+  noOutputDirectory: `KP471 error: no output directory was found
+    kp2pcm regenerate and kp2pcm diff --recursive search the given directories for directories that were written with -o. They do not search hidden directories or node_modules, and do not follow symbolic links.`,
+  noHosts: `KP472 error: no host was found for a survey
+    kp2pcm survey searches the given directories for the configurations of hosts: HOST/etc/keepalived/keepalived.conf as ansible -m fetch leaves it, HOST/keepalived.conf, or HOST.conf. None of them has a vrrp_instance.`,
   idleNode: `KP453 error: a node’s file has no vrrp_instance
     The other nodes have instances, this one has none, so it could never run an address. Usually the file is wrong: empty after a failed ssh, an error message, or copied without its included files. Copy it again. For a cluster node without addresses, use --bystander. If the file is complete and at least two other nodes have every instance, this is only a warning (KP209).`,
 });

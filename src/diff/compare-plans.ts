@@ -218,15 +218,39 @@ function diffOne(
   if (kind === 'changed' && old === fresh)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
   const header = `${mode}--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
+  // Comparing the lines of a script takes up to a second after an upgrade, and most outputs only name the file.
+  let known: LineChanges | undefined;
+  const compare = (): LineChanges => {
+    known ??= compareLines(header, old, fresh);
+    return known;
+  };
+  return {
+    name,
+    kind,
+    get patch() {
+      return compare().patch;
+    },
+    get addedLines() {
+      return compare().addedLines;
+    },
+    get removedLines() {
+      return compare().removedLines;
+    },
+  };
+}
+
+type LineChanges = Pick<ArtefactDiff, 'patch' | 'addedLines' | 'removedLines'>;
+
+function compareLines(header: string, old: string, fresh: string): LineChanges {
   const hunks = hunksOf(old, fresh);
   if (hunks === undefined) {
     const [removedLines, addedLines] = [lineCount(old), lineCount(fresh)];
     const sizes = `${removedLines} lines before, ${addedLines} after`;
     const patch = `${header}@@ more than ${comparedLines} lines differ: ${sizes} @@\n`;
-    return { name, kind, patch, addedLines, removedLines };
+    return { patch, addedLines, removedLines };
   }
   const linesWith = (sign: string) => hunks.split('\n').filter((line) => line.startsWith(sign)).length;
-  return { name, kind, patch: header + hunks, addedLines: linesWith('+'), removedLines: linesWith('-') };
+  return { patch: header + hunks, addedLines: linesWith('+'), removedLines: linesWith('-') };
 }
 
 /** As git writes it: a script without its run bit is not what would be written. */

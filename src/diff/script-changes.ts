@@ -30,7 +30,7 @@ export function describeCodeChanges(
     .filter((script) => removeComments(compared(script.before)) !== removeComments(compared(script.after)))
     .map(({ name }) => name);
   const agents = changes.flatMap(({ area, kind, name }) => {
-    const agent = /\/resource\.d\/kp2pcm\/([^/]+)$/.exec(name)?.[1];
+    const agent = /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
     return area === 'file' && kind === 'changed' && agent !== undefined ? agent : [];
   });
   return [

@@ -1,5 +1,12 @@
 import { strToU8, zipSync } from 'fflate';
-import { checksumsFile, checksumsName, emitArtefacts, type Plan } from '../index.ts';
+import {
+  checksumsFile,
+  checksumsName,
+  emitArtefacts,
+  gitAttributesName,
+  type Plan,
+  renderGitAttributes,
+} from '../index.ts';
 import type { PageOptions } from './file-set.ts';
 
 /** The beginning of the dates that the format knows: the same files give the same bytes. */
@@ -10,7 +17,12 @@ const unix = 3;
 export function download(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
-  const entries = [...artefacts, checksums].map(({ name, text, executable }) => [
+  const attributes = {
+    name: gitAttributesName,
+    text: renderGitAttributes(plan.plain ?? false),
+    executable: false,
+  };
+  const entries = [...artefacts, checksums, attributes].map(({ name, text, executable }) => [
     `migration/${name}`,
     [strToU8(text), { os: unix, attrs: (executable ? 0o100755 : 0o100644) * 2 ** 16, mtime: firstDate }],
   ]);

@@ -13,7 +13,9 @@ describe('kp2pcm -o', () => {
     write(pair);
     const { exitCode, stdout } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
-    expect(readdirSync(path('migration')).sort()).toEqual([...artefactNames, 'kp2pcm.sha256'].sort());
+    expect(readdirSync(path('migration')).sort()).toEqual(
+      [...artefactNames, 'kp2pcm.sha256', '.gitattributes'].sort(),
+    );
     for (const name of artefactNames) {
       const printed = await kp2pcm(['--emit', name, 'lb1.conf', 'lb2.conf']);
       expect(readFileSync(path('migration', name), 'utf8')).toBe(printed.stdout);

@@ -1,0 +1,17 @@
+import type { Plan } from '../plan/plan.ts';
+
+/**
+ * True if two plans were made from different configurations, whichever releases made them. Only facts that a plan copies
+ * from keepalived.conf are compared, so a changed value that the plan only has in its translated form is not noticed.
+ */
+export function hasOtherConfiguration(before: Plan, after: Plan): boolean {
+  return listCopiedFacts(before) !== listCopiedFacts(after);
+}
+
+function listCopiedFacts({ fates, instances }: Plan): string {
+  const directives = fates.map(({ file, path }) => `${file} ${path}`);
+  const members = instances.flatMap(({ instances: names, nodes }) =>
+    nodes.map(({ node, priority, state }) => `${names.join()} ${node} ${priority} ${state}`),
+  );
+  return [...new Set([...directives, ...members])].sort().join('\n');
+}
