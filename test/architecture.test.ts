@@ -269,7 +269,7 @@ const limitOf = (path: string) =>
 const longFiles: Readonly<Record<string, string>> = {
   'templates/agents/vip': 'an OCF agent is one file by nature',
   'templates/agents/notify': 'the same',
-  'templates/agents/parts/watch.py': 'one process on each node, which is one file there',
+  'templates/agents/watcher.py': 'a program that is installed as one file',
   'test/emit/sample-plans.ts': 'data: plans that no configuration gives',
 };
 

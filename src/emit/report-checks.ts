@@ -41,8 +41,8 @@ function timingInWords({ agent, operations, attributes }: Primitive): string {
   const monitor = operations.find(({ name }) => name === 'monitor');
   const consecutive = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  // The process that looks after it hears of a change. Up to 0.2.0 each monitor looked.
-  if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && interval === undefined)
+  // The watcher reports each change of a link. In plans of earlier releases it reported files and processes too.
+  if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && monitor?.options['interval'] === '30s')
     return 'at once';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
   return `every ${every ?? '?'}${consecutive('fall', fall)}${consecutive('rise', rise)}`;

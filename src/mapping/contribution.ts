@@ -41,7 +41,16 @@ export const memberPlaces = [
 /** Lists of the plan to which every rule may add. With resources come the files of the kp2pcm agents that they use. */
 type PlanLists = Omit<
   PlanBody,
-  'sources' | 'release' | 'agents' | 'nodes' | 'cluster' | 'instances' | 'offers' | 'scripts' | 'fates'
+  | 'sources'
+  | 'release'
+  | 'agents'
+  | 'nodes'
+  | 'cluster'
+  | 'instances'
+  | 'offers'
+  | 'scripts'
+  | 'fates'
+  | 'plain'
 >;
 
 /** What a rule adds to the plan. */
@@ -172,6 +181,9 @@ export function ignoringFailures(interval: string, comesBack = false): Operation
   ];
 }
 
+/** Meta attributes for a clone that Pacemaker tries again after a failed start, without a cleanup by the administrator. */
+export const retriedAfterFailure = { 'failure-timeout': '60s' } as const;
+
 /** The clone of a primitive, on every node. */
 export function cloneOf({ id, origin }: Pick<Primitive, 'id' | 'origin'>): Clone {
   return { kind: 'clone', id: `${id}-clone`, of: id, meta: {}, origin };
@@ -229,7 +241,7 @@ const purposes: Readonly<Record<AgentName, string>> = {
   'promote-secondaries': 'agent that sets the sysctl promote_secondaries',
   'ip-route': 'agent that adds routes with all options',
   rule: 'agent that adds policy rules',
-  track: 'agent that looks after scripts, links, files and processes',
+  track: 'agent that runs a check at each monitor',
   'track-file': 'the same agent, for tracked files',
   'track-process': 'the same agent, for tracked processes',
   vmac: 'agent for interfaces with a virtual MAC address',

@@ -102,10 +102,10 @@ function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
 }
 
 function noticing({ agent, attributes, operations }: Primitive): WatchedAttribute['noticedWithinMs'] {
-  // Its monitor only asks whether it answers: it is told of everything but scripts.
-  const isTold = agent.startsWith('ocf:kp2pcm:track');
+  // The watcher reports a link at once.
+  const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
   const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
-  const everyMs = millisecondsOf((isTold ? attributes['interval'] : monitor) ?? '0');
+  const everyMs = millisecondsOf((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
   const { fall = '1', rise = '1', repeat_count: looks = '1', repeat_interval: pause = '0' } = attributes;
   const lookingMs = (Number(looks) - 1) * Number(pause) * 1000;
   return (isFailure) => everyMs * Number(isFailure ? fall : rise) + lookingMs;

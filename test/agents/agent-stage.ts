@@ -12,8 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inject } from 'vitest';
-import type { AgentName, agentText } from '../../templates/agents/index.ts';
-import { endWatching } from './watching-process.ts';
+import { type AgentName, agentText } from '../../templates/agents/index.ts';
+import { endWatcher } from './watching-process.ts';
 
 /** What Pacemaker makes of an agent's exit status. */
 export const statuses = { running: 0, notInstalled: 5, notConfigured: 6, notRunning: 7 } as const;
@@ -23,6 +23,8 @@ export class AgentStage {
   readonly folder = mkdtempSync(join(tmpdir(), 'kp2pcm-agent-'));
   /** What scripts of the test write to, whatever user they run as. */
   readonly record = join(this.folder, 'record');
+  /** Further variables in the environment of each call. */
+  readonly variables: Record<string, string> = {};
   protected agent: string;
   private readonly usual: Readonly<Record<string, string>>;
 
@@ -65,6 +67,7 @@ export class AgentStage {
         PATH: `${this.folder}/bin:${process.env['PATH']}`,
         HA_RSCTMP: join(this.folder, 'state'),
         OCF_RESOURCE_INSTANCE: instance,
+        ...this.variables,
         ...Object.fromEntries(reskey),
       },
     });
@@ -89,6 +92,7 @@ export class AgentStage {
     if (!existsSync(path)) return [];
     const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
     return lines.flatMap((line) => {
+      if (line === '--refresh') return [];
       const [, attribute, value] = /^-n (\S+) (?:-U (\S+)|-D) -d 0$/.exec(line) ?? [];
       if (attribute === undefined) throw new Error(`attrd_updater ${line}`);
       return attribute === name ? [value ?? 'gone'] : [];
@@ -96,7 +100,7 @@ export class AgentStage {
   }
 
   close(): void {
-    endWatching(join(this.folder, 'state'));
+    endWatcher(join(this.folder, 'state'));
     // Scripts in the background may still write to the old name.
     renameSync(this.folder, `${this.folder}.over`);
     rmSync(`${this.folder}.over`, { recursive: true });
@@ -106,6 +110,12 @@ export class AgentStage {
 export function pause(milliseconds: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }
+
+/** The installed files that are shell scripts. */
+export const shellAgents = Object.keys(agentText).filter((name) => name !== 'watcher.py') as (
+  | AgentName
+  | 'mail'
+)[];
 
 /** An agent as it is installed; agent-folder.ts has written it. */
 export function agentFile(name: keyof typeof agentText): string {

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type AgentName, agentText } from '../../templates/agents/index.ts';
+import type { AgentName } from '../../templates/agents/index.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
-import { AgentStage, agentFile } from './agent-stage.ts';
+import { AgentStage, agentFile, shellAgents } from './agent-stage.ts';
 
 /** What an agent wants, for ocf-tester; the others have it in tests of their own. */
 const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
@@ -13,8 +13,7 @@ const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
   'track-file': ['file=/var/lib/kp2pcm-test', 'name=kp_test'],
   'track-process': ['process=init', 'name=kp_test'],
 };
-const names = Object.keys(agentText) as (keyof typeof agentText)[];
-const files = names.map(agentFile);
+const files = shellAgents.map(agentFile);
 
 describe('the texts of the agents', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
@@ -26,7 +25,7 @@ describe('the texts of the agents', () => {
   });
 });
 
-describe.each(names.filter((name): name is AgentName => name !== 'mail'))('ocf:kp2pcm:%s', (name) => {
+describe.each(shellAgents.filter((name): name is AgentName => name !== 'mail'))('ocf:kp2pcm:%s', (name) => {
   const agent = agentFile(name);
 
   it.skipIf(!requireTool('xmllint'))('describes itself in valid XML', () => {

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { type AgentName, agentBehind, agentText } from '../../templates/agents/index.ts';
-import { agentFile } from './agent-stage.ts';
+import { agentFile, shellAgents } from './agent-stage.ts';
 
-describe.each(Object.keys(agentText) as (keyof typeof agentText)[])('the agent %s', (name) => {
+describe.each(shellAgents)('the agent %s', (name) => {
   const agent = agentFile(name);
 
   it('is one file with all that its parts have, or a further name of one that is installed with it', () => {

@@ -1,5 +1,14 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { adjustmentOf } from '../../src/keepalived/election.ts';
@@ -48,7 +57,7 @@ const contents: readonly (readonly [string, number | undefined])[] = [
   ['99999999999999999999999', undefined],
 ];
 
-describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a file', () => {
+describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
   it('reads a file as Keepalived does, and keeps the number before one that it cannot use', async () => {
     const path = (place: number) => `${file}-${place}`;
     for (const place of contents.keys()) {
@@ -79,7 +88,10 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a file', () => {
     write('5');
     stage.start('a', { file });
     await stage.told('a', ['5']);
-    execFileSync('sh', ['-c', '{ sleep 0.7; echo 7; } >"$0"', file]);
+    const descriptor = openSync(file, 'w');
+    stage.check('a');
+    writeSync(descriptor, '7\n');
+    closeSync(descriptor);
     await stage.told('a', ['5', '7']);
     write('');
     await stage.told('a', ['5', '7', '0']);

@@ -37,8 +37,10 @@ async function end(child: ChildProcess | undefined): Promise<void> {
   await ended;
 }
 
-describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () => {
-  it('compares the kernel’s name, the command, or the arguments', async () => {
+describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a process', () => {
+  it.each(['gawk', 'mawk'])('compares the kernel’s name, the command, or the arguments: %s', async (awk) => {
+    if (!requireTool(awk)) return;
+    stage.program('bin/awk', `#!/bin/sh\nexec ${awk} "$@"\n`);
     const script = ['-c', 'read -r; exit'];
     await run(own, 'one', 'two');
     const compared: readonly (readonly [argv: readonly string[], match: string, isFound: boolean])[] = [
@@ -103,6 +105,7 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () =
     const child = await run(own);
     await stage.told('a', ['1', '0']);
     await run(own);
+    stage.check('two');
     const ended = Date.now();
     await end(child);
     await end(started[1]);
@@ -114,14 +117,15 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a process', () =
   it('forgets a change that does not last', async () => {
     const child = await run(own);
     stage.start('a', { process: own, match: 'command', terminate_delay: '4' });
-    // It shows when the process looks.
+    // It shows when the monitors run.
     stage.start('b', { process: own, match: 'command' });
     for (const name of ['a', 'b']) await stage.told(name, ['0']);
     await end(child);
+    stage.check('a');
     await stage.told('b', ['0', '1']);
     const next = await run(own);
     await stage.told('b', ['0', '1', '0']);
-    await sleep(500);
+    stage.check('a');
     const ended = Date.now();
     await end(next);
     await stage.told('a', ['0', '1']);

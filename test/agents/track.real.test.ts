@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
@@ -6,6 +7,7 @@ import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { statuses } from './agent-stage.ts';
 import { TrackingStage } from './tracking-stage.ts';
+import { readOrEmpty } from './watching-process.ts';
 
 let stage: TrackingStage;
 beforeEach(() => {
@@ -14,7 +16,7 @@ beforeEach(() => {
 afterEach(() => stage.close());
 
 const file = (name: string) => join(stage.folder, name);
-const contentOf = (name: string) => (existsSync(file(name)) ? readFileSync(file(name), 'utf8') : '');
+const valuesOf = (resource: string) => stage.attributes(`kp_${resource}`);
 
 /** A zombie is not. */
 function isAlive(pid: string): boolean {
@@ -22,61 +24,44 @@ function isAlive(pid: string): boolean {
   return existsSync(stat) && !/\) [ZX] /.test(readFileSync(stat, 'utf8'));
 }
 
-/** Ends with these numbers one after the other, and for good with the last one. */
-function playedCheck(name: string, results: string): string {
-  return stage.program(
-    name,
-    `#!/bin/sh
-read -r left 2>/dev/null <${file(name)}.left || left=${results}
-if [ "\${#left}" -gt 1 ]; then echo "\${left#?}"; else echo "$left" | tee ${file(name)}.over; fi >${file(name)}.left
-exit "\${left%"\${left#?}"}"
-`,
-  );
+/** Starts the resource `a` with a check that ends with each of these digits in turn. At `-` the script is missing. */
+function playResults(results: string, parameters: Readonly<Record<string, string>> = {}): void {
+  for (const [run, result] of [...results].entries()) {
+    if (result === '-') rmSync(file('check'), { force: true });
+    else stage.program('check', `#!/bin/sh\nexit ${result}\n`);
+    if (run === 0) stage.start('a', { command: file('check'), ...parameters });
+    else stage.check('a');
+  }
 }
 
-describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () => {
-  it('changes the attribute after `fall` bad and `rise` good results in a row; the first one decides alone', async () => {
-    const played: readonly (readonly [results: string, told: readonly string[]])[] = [
-      ['0', ['0']],
-      ['1', ['1']],
-      ['0110110', ['0']],
-      ['0111', ['0', '1']],
-      ['01110101', ['0', '1']],
-      ['011100', ['0', '1', '0']],
-      ['10101', ['1']],
-      ['100', ['1', '0']],
-    ];
-    for (const [results] of played) {
-      const command = playedCheck(`check-${results}`, results);
-      stage.start(results, { command, interval: '0.05', rise: '2', fall: '3' });
-    }
-    for (const [results] of played)
-      await expect.poll(() => existsSync(file(`check-${results}.over`))).toBe(true);
-    for (const [results, told] of played) await stage.told(results, told);
+describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a command', () => {
+  it.each([
+    ['0', ['0']],
+    ['1', ['1']],
+    ['0110110', ['0']],
+    ['0111', ['0', '1']],
+    ['01110101', ['0', '1']],
+    ['011100', ['0', '1', '0']],
+    ['10101', ['1']],
+    ['100', ['1', '0']],
+    ['-1', ['absent', '1']],
+    // A script that was briefly missing needs all its failures again.
+    ['011-011', ['0', 'absent', '0']],
+    ['0-11', ['0', 'absent', '0']],
+  ])('with rise 2 and fall 3 turns the results %s into %j', (results, values) => {
+    playResults(results, { rise: '2', fall: '3' });
+    expect(valuesOf('a')).toEqual(values);
   });
 
-  it('runs at its own interval, and takes that of the monitor where an earlier plan names none', async () => {
-    const command = stage.program('check', `#!/bin/sh\necho >>${file('runs')}\n`);
-    stage.start('own', { command, interval: '0.1' });
-    await expect.poll(() => contentOf('runs').length).toBeGreaterThan(5);
-    const earlier = { command: '/bin/true' };
-    stage.start('earlier', earlier);
-    const interval = () => /\0interval\0([^\0]*)\0uid\0/.exec(contentOf('state/kp2pcm/track/earlier'))?.[1];
-    expect(interval()).toBe('0');
-    const { status } = stage.of('monitor', 'earlier', { ...earlier, CRM_meta_interval: '7000' });
-    expect([status, interval()]).toEqual([statuses.running, '7']);
-  });
-
-  it('answers a probe without running the check', async () => {
-    const parameters = { command: `/usr/bin/touch ${file('mark')}`, interval: '100' };
+  it('runs the check once for each monitor, without Python, and leaves no process behind', async () => {
+    stage.program('bin/python3', `#!/bin/sh\necho python >>${stage.record}\nexit 1\n`);
+    const parameters = { command: stage.program('check', `#!/bin/sh\necho check >>${stage.record}\n`) };
     expect(stage.of('monitor', 'a', parameters).status).toBe(statuses.notRunning);
     stage.start('a', parameters);
-    await stage.told('a', ['0']);
-    rmSync(file('mark'));
-    expect(stage.of('monitor', 'a', parameters).status).toBe(statuses.running);
-    stage.start('b', { command: '/bin/true' });
-    await stage.told('b', ['0']);
-    expect(existsSync(file('mark'))).toBe(false);
+    stage.check('a');
+    expect(stage.recorded(2)).toEqual(['check', 'check']);
+    const isOurs = (pid: string) => readOrEmpty(`/proc/${pid}/environ`).includes(stage.folder);
+    await expect.poll(() => readdirSync('/proc').filter(isOurs)).toEqual([]);
   });
 
   it.each(['/bin/sh', '/bin/bash'])(
@@ -84,7 +69,7 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
     async (shell) => {
       const check = stage.program('check', `#!/bin/sh\nprintf '%s\\0' "$PWD" "$@" >${stage.record}\n`);
       const words = [...hostileTexts, '', '\u0001\u001b[0m', 'ends with a line feed\n'];
-      stage.start('a', { command: joinArguments([check, ...words]), interval: '100' }, shell);
+      stage.start('a', { command: joinArguments([check, ...words]) }, shell);
       await stage.told('a', ['0']);
       expect(readFileSync(stage.record, 'utf8').split('\0').slice(0, -1)).toEqual(['/', ...words]);
       expect(existsSync('/tmp/kp2pcm-injected')).toBe(false);
@@ -100,30 +85,55 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
     const begun = Date.now();
     for (const [name, text] of Object.entries(checks)) {
       const command = stage.program(name, `#!/bin/bash\n${text}\n`);
-      stage.start(name, { command, interval: '100', timeout: '0.5' });
+      stage.start(name, { command, timeout: '1' });
     }
-    await stage.told('child', ['1']);
-    await stage.told('itself', ['1']);
-    expect(Date.now() - begun).toBeGreaterThan(2400);
+    expect([valuesOf('child'), valuesOf('itself')]).toEqual([['1'], ['1']]);
+    expect(Date.now() - begun).toBeGreaterThan(2900);
     const pids = readFileSync(stage.record, 'utf8').trim().split('\n');
     expect(pids).toHaveLength(3);
     await expect.poll(() => pids.filter(isAlive)).toEqual([]);
   });
 
-  it('ends a run in time though its resource has been stopped meanwhile', async () => {
-    const check = `#!/bin/bash\necho $$ >>${stage.record}\nwhile :; do sleep 0.1; done\n`;
-    stage.start('a', { command: stage.program('check', check), interval: '100', timeout: '0.8' });
-    await expect.poll(() => readFileSync(stage.record, 'utf8')).not.toBe('');
-    expect(stage.of('stop', 'a').status).toBe(0);
-    await expect.poll(() => isAlive(readFileSync(stage.record, 'utf8').trim())).toBe(false);
-    await stage.toldLast('a', 'gone');
+  it('ends its monitor while a check hangs, starts no second run, and does not hold up other checks', async () => {
+    const hanging = `#!/bin/sh\necho run >>${stage.record}\nwhile [ -e ${file('hang')} ]; do sleep 0.1; done\nexit 1\n`;
+    const parameters = { command: stage.program('hanging', hanging), timeout: '100' };
+    writeFileSync(file('hang'), '');
+    expect(stage.of('start', 'slow', parameters).status).toBe(0);
+    expect(stage.of('monitor', 'slow', { ...parameters, CRM_meta_interval: '1000' }).status).toBe(0);
+    playResults('01');
+    expect([valuesOf('slow'), valuesOf('a'), stage.recorded(1)]).toEqual([[], ['0', '1'], ['run']]);
+    rmSync(file('hang'));
+    await expect.poll(() => valuesOf('slow')).toEqual(['1']);
   });
 
-  it('tracks nothing while the command is not there, as Keepalived does, and begins when it comes', async () => {
-    stage.start('a', { command: file('later'), interval: '0.1' });
-    await stage.told('a', ['absent']);
-    stage.program('later', '#!/bin/sh\nexit 1\n');
-    await stage.told('a', ['absent', '1']);
+  it.each([
+    ['has no #! line', 'exit 1\n', '0'],
+    ['has CRLF line ends', '#!/bin/sh\r\nexit 1\r\n', '0'],
+    ['names a missing interpreter', '#!/no/such/shell\nexit 1\n', '0'],
+    ['has blanks and an option in its #! line', '#! /bin/sh -e\nexit 1\n', '1'],
+    ['calls a missing command', '#!/bin/sh\nno-such-command\n', '1'],
+  ])('counts a script that %s as Keepalived does', (_, text, value) => {
+    stage.start('a', { command: stage.program('check', text) });
+    expect(valuesOf('a')).toEqual([value]);
+  });
+
+  it('gives the script its umask, no variable of its caller and no ignored signal', () => {
+    Object.assign(stage.variables, { http_proxy: 'http://proxy.invalid', LANG: 'C.UTF-8', PCMK_debug: 'no' });
+    const text = `#!/bin/sh\n{ umask; env | cut -d= -f1 | sort | xargs; grep SigIgn /proc/$$/status; } >>${stage.record}\n`;
+    stage.start('a', { command: stage.program('check', text) });
+    stage.start('b', { command: file('check'), umask: '0022' });
+    const rest = ['LANG PATH PWD', 'SigIgn:\t0000000000000000'];
+    expect(stage.recorded(6)).toEqual(['0177', ...rest, '0022', ...rest]);
+  });
+
+  it('leaves a daemon running that the script has started, also after its stop', () => {
+    const text = `#!/bin/sh\n[ -s ${stage.record} ] && exit 1\nsleep 60 &\necho $! >${stage.record}\n`;
+    stage.start('a', { command: stage.program('check', text), timeout: '5' });
+    stage.check('a');
+    stage.of('stop', 'a');
+    const [pid = ''] = stage.recorded(1);
+    expect([valuesOf('a').slice(0, 2), isAlive(pid)]).toEqual([['0', '1'], true]);
+    process.kill(Number(pid));
   });
 
   it('finds a command without a slash in PATH, not among the words that the shell knows itself', async () => {
@@ -143,11 +153,11 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
         'check',
         `#!/bin/sh\necho "$1 $(id -un) $(id -gn) $(id -Gn)" >>${record}\n`,
       );
-      const parameters = (id: string) => ({ command: `${check} ${id}`, interval: '100' });
+      const parameters = (id: string) => ({ command: `${check} ${id}` });
       stage.start('a', { ...parameters('a'), user: 'nobody' });
       stage.start('b', { ...parameters('b'), user: 'nobody', group: 'daemon' });
       stage.start('c', parameters('c'));
-      for (const name of ['a', 'b', 'c']) await stage.told(name, ['0']);
+      for (const name of ['a', 'b', 'c']) expect(valuesOf(name)).toEqual(['0']);
       expect(readFileSync(record, 'utf8').trim().split('\n').sort()).toEqual([
         'a nobody nogroup nogroup',
         'b nobody daemon daemon',
@@ -155,32 +165,74 @@ describe.skipIf(!requireTool('python3'))('ocf:kp2pcm:track with a command', () =
       ]);
     },
   );
+});
 
-  it('keeps its attribute when it is started again at once, and tells it again, and deletes it a little after its stop', async () => {
-    const parameters = { command: '/bin/true', interval: '100' };
-    stage.start('a', parameters);
-    stage.start('b', parameters);
-    await stage.told('a', ['0']);
-    await stage.told('b', ['0']);
-    // Pacemaker may have broken parameters by now.
-    expect(stage.of('stop', 'b', { command: "'", name: '; rm' }).status).toBe(0);
-    expect(stage.of('monitor', 'b', parameters).status).toBe(statuses.notRunning);
-    stage.of('stop', 'a');
-    await expect.poll(() => contentOf('state/kp2pcm/track/a')).toBe('');
-    stage.start('a', parameters);
-    await stage.told('b', ['0', 'gone']);
-    // Told again: it may be another cluster, which knows nothing yet.
-    expect(stage.attributes('kp_a')).toEqual(['0', '0']);
+describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track', () => {
+  // The cluster is in a transition until the test ends it.
+  beforeEach(() => {
+    writeFileSync(file('transition'), '');
+    stage.program('bin/crm_resource', `#!/bin/sh\nwhile [ -e ${file('transition')} ]; do sleep 0.05; done\n`);
   });
 
-  it('leaves the attribute of a node that can no longer run the check', async () => {
-    const parameters = { command: '/bin/false', interval: '100' };
+  it('stays over a restart of the resource, and is deleted after its stop once the cluster is idle', async () => {
+    const parameters = { command: '/bin/true' };
     for (const name of ['a', 'b']) stage.start(name, parameters);
-    for (const name of ['a', 'b']) await stage.told(name, ['1']);
-    const impossible = { ...parameters, user: 'no-such-user', CRM_meta_interval: '30000' };
-    expect(stage.of('monitor', 'a', impossible).status).toBe(statuses.notInstalled);
+    stage.of('stop', 'a');
+    stage.start('a', parameters);
+    expect(stage.of('stop', 'b', { command: "'" }).status).toBe(0);
+    expect(stage.of('monitor', 'b', parameters).status).toBe(statuses.notRunning);
+    expect(valuesOf('b')).toEqual(['0']);
+    rmSync(file('transition'));
+    await expect.poll(() => valuesOf('b')).toEqual(['0', 'gone']);
+    expect(valuesOf('a')).toEqual(['0', '0']);
+  });
+
+  it('stays `absent` on a node that can no longer run the check', async () => {
+    for (const name of ['a', 'b']) stage.start(name, { command: '/bin/false' });
+    const impossible = { command: '/bin/false', user: 'no-such-user' };
+    stage.of('stop', 'a');
+    expect(stage.of('start', 'a', impossible).status).toBe(statuses.notInstalled);
     for (const name of ['a', 'b']) stage.of('stop', name, impossible);
-    await stage.told('b', ['1', 'gone']);
-    expect(stage.attributes('kp_a')).toEqual(['1', 'absent']);
+    rmSync(file('transition'));
+    await expect.poll(() => valuesOf('b')).toEqual(['1', 'gone']);
+    expect(valuesOf('a')).toEqual(['1', 'absent']);
+  });
+
+  it('is sent again by the probe after a restart of Pacemaker', async () => {
+    playResults('11');
+    expect(stage.of('monitor', 'a', { command: file('check') }).status).toBe(statuses.running);
+    await expect.poll(() => valuesOf('a')).toEqual(['1', '1']);
+  });
+
+  it('is sent again by the first monitor after the attribute daemon has ended', async () => {
+    const attrd = spawn(stage.program('pacemaker-attrd', '#!/bin/sh\nread -r _\n'));
+    stage.program('bin/pidof', `#!/bin/sh\necho ${attrd.pid}\n`);
+    playResults('111');
+    expect(valuesOf('a')).toEqual(['1']);
+    await new Promise((resolve) => attrd.once('exit', resolve).stdin.end());
+    stage.check('a');
+    expect(valuesOf('a')).toEqual(['1', '1']);
+  });
+
+  it('is sent again after attrd_updater has failed', () => {
+    const updater = readFileSync(file('bin/attrd_updater'), 'utf8');
+    stage.program('bin/attrd_updater', '#!/bin/sh\nexit 1\n');
+    playResults('1');
+    stage.program('bin/attrd_updater', updater);
+    stage.check('a');
+    expect(valuesOf('a')).toEqual(['1']);
+  });
+
+  it.each([
+    ['1', ['1']],
+    ['none', ['1', '1']],
+  ])('is compared with the CIB now and then, which has %s', (stored, values) => {
+    stage.program('bin/crm_attribute', `#!/bin/sh\necho ${stored}\n`);
+    playResults('1');
+    const result = join(stage.stateFolder, 'track-a.state.result');
+    writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
+    stage.check('a');
+    expect(valuesOf('a')).toEqual(values);
+    expect(readFileSync(file('attributes'), 'utf8').includes('--refresh')).toBe(stored === 'none');
   });
 });

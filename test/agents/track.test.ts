@@ -12,8 +12,6 @@ afterEach(() => stage.close());
 
 function open(agent: AgentName): void {
   stage = new AgentStage(agent, { name: 'kp_test', user: 'root' });
-  // Nothing here starts the process that tracks.
-  stage.program('bin/python3', '#!/bin/sh\nexit 1\n');
 }
 
 /** What is tracked, as a plan may have it. */
@@ -40,6 +38,7 @@ describe('the agent ocf:kp2pcm:track', () => {
     ['a fall that is no number', 'command', { fall: 'x' }, notConfigured],
     ['a timeout that is no number', 'command', { timeout: '1s' }, notConfigured],
     ['an interval that is no number', 'command', { interval: '1.2.3' }, notConfigured],
+    ['a umask that is not octal', 'command', { umask: '0999' }, notConfigured],
     ['a user that this node does not have', 'command', { user: 'no-such-user' }, notInstalled],
     ['a group that this node does not have', 'command', { group: 'no-such-group' }, notInstalled],
     ['a path for an interface', 'interface', { interface: '../lo' }, notConfigured],
@@ -59,7 +58,7 @@ describe('the agent ocf:kp2pcm:track', () => {
     const parameters = { ...kinds[kind], ...wrong };
     const { status, log } = stage.call('validate-all', parameters);
     expect(status).toBe(expected);
-    expect(log).toMatch(/^track\(agent:0\): ./);
+    expect(log).toMatch(/^ocf-exit-reason:./);
     expect(stage.call('stop', parameters).status).toBe(0);
   });
 
@@ -74,7 +73,7 @@ describe('the agent ocf:kp2pcm:track', () => {
     expect(stage.call('start', { ...kinds.file, weight: 'x' }).status).toBe(notConfigured);
     expect(stage.attributes()).toEqual(['absent', '0']);
     expect(stage.call('monitor', impossible).status).toBe(notRunning);
-    expect(existsSync(join(stage.folder, 'state/kp2pcm/track/agent'))).toBe(false);
+    expect(existsSync(join(stage.folder, 'state/track-agent.state'))).toBe(false);
   });
 
   it.each([
@@ -86,7 +85,7 @@ describe('the agent ocf:kp2pcm:track', () => {
     expect(stage.call('validate-all', parameters)).toEqual({ status: 0, log: '' });
     expect(stage.call('meta-data').status).toBe(0);
     expect(stage.call('validate-all', { ...parameters, name: '' }).log).toMatch(
-      `${agent}(agent:0): name must be`,
+      'ocf-exit-reason:name must be',
     );
   });
 });

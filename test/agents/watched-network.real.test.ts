@@ -8,7 +8,7 @@ import type { RoutingHost } from './routing-host.ts';
 
 afterEach(closeHosts);
 
-/** What the process says of a link within this time the kernel has told it; it looks by itself every five seconds. */
+/** No monitor runs in these tests, so only the watcher can report a change. */
 const atOnce = { timeout: 2_500, interval: 20 };
 
 /** Runs a resource of ocf:kp2pcm:track for each interface, and returns what Pacemaker is told of it. */
@@ -69,85 +69,81 @@ OCF_RESOURCE_INSTANCE=way-out OCF_RESKEY_CRM_meta_interval=0 OCF_RESKEY_destinat
   return () => call('monitor', { CRM_meta_interval: '30000' });
 }
 
-describe.skipIf(!isPossible || !requireTool('python3'))(
-  'what the kernel tells the process that tracks',
-  () => {
-    it('of a link: down, without a carrier, gone, and back once it stays, whatever its name is', async () => {
-      const host = await openHost();
-      const odd = "a;b'$(x)ü";
-      const pair = (name: string) => [
-        `link add ${name} type veth peer name peer`,
-        'link set peer up',
-        `link set ${name} up`,
-      ];
-      host.ip(pair(odd));
-      const told = trackLinks(host, ['eth0', 'eth1', odd, 'none']);
-      for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name)).toEqual(['0']);
-      await expect.poll(() => told('none')).toEqual(['1']);
-      host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
-      for (const name of ['eth0', 'eth1', odd])
-        await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
-      // What flaps is not back.
-      host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
-      host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
-      for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name)).toEqual(['0', '1', '0']);
-      await expect.poll(() => told('none')).toEqual(['1', '0']);
-    });
+describe.skipIf(!isPossible || !requireTool('python3'))('what the kernel tells the watcher', () => {
+  it('of a link: down, without a carrier, gone, and back once it stays, whatever its name is', async () => {
+    const host = await openHost();
+    const odd = "a;b'$(x)ü";
+    const pair = (name: string) => [
+      `link add ${name} type veth peer name peer`,
+      'link set peer up',
+      `link set ${name} up`,
+    ];
+    host.ip(pair(odd));
+    const told = trackLinks(host, ['eth0', 'eth1', odd, 'none']);
+    for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name)).toEqual(['0']);
+    await expect.poll(() => told('none')).toEqual(['1']);
+    host.ip(['link set eth0 down', 'link set far1 down', 'link del peer']);
+    for (const name of ['eth0', 'eth1', odd]) await expect.poll(() => told(name), atOnce).toEqual(['0', '1']);
+    // What flaps is not back.
+    host.run(['sh', '-c', 'for state in up down up down; do ip link set eth0 $state; sleep 0.1; done']);
+    host.ip(['link set eth0 up', 'link set far1 up', ...pair('none')]);
+    for (const name of ['eth0', 'eth1']) await expect.poll(() => told(name)).toEqual(['0', '1', '0']);
+    await expect.poll(() => told('none')).toEqual(['1', '0']);
+  });
 
-    it('of addresses that somebody deletes, which are back with their routes, long before its next look', async () => {
-      const host = await openHost();
-      const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
-      startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
-      expect(host.call('ip-route', 'start', 'way-out', route).status).toBe(0);
-      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
-      for (const deleted of [
-        ['address del 198.51.100.7/24 dev eth0'],
-        ['address flush dev eth0 to 198.51.100.0/24'],
-        ['address del 2001:db8:9::1/64 dev eth0'],
-      ]) {
-        host.ip(deleted);
-        await expect.poll(() => ownOf(host).length).toBe(21);
-        await expect.poll(() => host.run(['ip', 'route']).output).toContain(route.destination);
-      }
-    });
+  it('of addresses that somebody deletes, which are back with their routes, long before its next look', async () => {
+    const host = await openHost();
+    const list = Array.from({ length: 20 }, (_, number) => `198.51.100.${number + 1}/24`);
+    startAddresses(host, [...list, '2001:db8:9::1/64'].join(' '));
+    expect(host.call('ip-route', 'start', 'way-out', route).status).toBe(0);
+    await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
+    for (const deleted of [
+      ['address del 198.51.100.7/24 dev eth0'],
+      ['address flush dev eth0 to 198.51.100.0/24'],
+      ['address del 2001:db8:9::1/64 dev eth0'],
+    ]) {
+      host.ip(deleted);
+      await expect.poll(() => ownOf(host).length).toBe(21);
+      await expect.poll(() => host.run(['ip', 'route']).output).toContain(route.destination);
+    }
+  });
 
-    it.each(['in maintenance', 'unmanaged'] as const)(
-      'of an address that is %s, and stays away',
-      async (left) => {
-        const host = await openHost();
-        const monitor = startAddresses(host, '198.51.100.1/24', left);
-        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
-        const asked = join(host.folder, 'asked');
-        const crmMon = readFileSync(join(host.folder, 'crm_mon'), 'utf8');
-        writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
-        host.ip(['address del 198.51.100.1/24 dev eth0']);
-        await expect.poll(() => existsSync(asked)).toBe(true);
-        const watcher = readFileSync(join(host.folder, 'state/kp2pcm/alive'), 'utf8').split(' ')[0] ?? '';
-        expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
-        expect(monitor()).toBe(statuses.notRunning);
-        expect(ownOf(host)).toEqual([]);
-      },
-    );
-
-    it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
+  it.each(['in maintenance', 'unmanaged'] as const)(
+    'of an address that is %s, and stays away',
+    async (left) => {
       const host = await openHost();
-      const state = join(host.folder, 'state/vip-ip-VI_1.state');
-      const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/alive)")" ]; do sleep 0.05; done`;
-      for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
-        startAddresses(host, '198.51.100.1/24');
-        await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/alive'))).toBe(true);
-        // As its agent does: with the lock, for which the call of the monitor then waits.
-        const stopped = host.run([
-          'sh',
-          '-c',
-          `exec 9>${state}.lock; flock 9
+      const monitor = startAddresses(host, '198.51.100.1/24', left);
+      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
+      const asked = join(host.folder, 'asked');
+      const crmMon = readFileSync(join(host.folder, 'crm_mon'), 'utf8');
+      writeFileSync(join(host.folder, 'crm_mon'), crmMon.replace('cat', `echo >>${asked}; cat`));
+      host.ip(['address del 198.51.100.1/24 dev eth0']);
+      await expect.poll(() => existsSync(asked)).toBe(true);
+      const watcher = readFileSync(join(host.folder, 'state/kp2pcm/heartbeat'), 'utf8').split(' ')[0] ?? '';
+      expect(host.run(['pgrep', '-P', watcher, '-f', 'AGENT. monitor']).output).toBe('');
+      expect(monitor()).toBe(statuses.notRunning);
+      expect(ownOf(host)).toEqual([]);
+    },
+  );
+
+  it('of an address that its agent has stopped or replaced meanwhile, which stays away', async () => {
+    const host = await openHost();
+    const state = join(host.folder, 'state/vip-ip-VI_1.state');
+    const isOver = `until [ -z "$(pgrep -f '^/bin/sh .*(/IPaddr2|AGENT.) monitor' -P "$(cut -d' ' -f1 ${host.folder}/state/kp2pcm/heartbeat)")" ]; do sleep 0.05; done`;
+    for (const meanwhile of [`rm ${state}`, `sed -i '1s/.*/198.51.100.2\\/24%eth0/' ${state}`]) {
+      startAddresses(host, '198.51.100.1/24');
+      await expect.poll(() => existsSync(join(host.folder, 'state/kp2pcm/heartbeat'))).toBe(true);
+      // As its agent does: with the lock, for which the call of the monitor then waits.
+      const stopped = host.run([
+        'sh',
+        '-c',
+        `exec 9>${state}.lock; flock 9
 ip address del 198.51.100.1/24 dev eth0
 until grep -q -- "-> FLOCK.*:$(stat -c %i ${state}.lock) " /proc/locks; do sleep 0.02; done
 ${meanwhile}; flock -u 9; exec 9>&-; ${isOver}`,
-        ]);
-        expect(stopped).toMatchObject({ status: 0, log: '' });
-        expect(ownOf(host)).toEqual([]);
-      }
-    });
-  },
-);
+      ]);
+      expect(stopped).toMatchObject({ status: 0, log: '' });
+      expect(ownOf(host)).toEqual([]);
+    }
+  });
+});

@@ -1,23 +1,26 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The process that looks after what is tracked, for the agents with this HA_RSCTMP. */
-export function watchingProcess(stateFolder: string): number | undefined {
-  const pid = /^(\d+) /.exec(readOr(join(stateFolder, 'kp2pcm/alive')))?.[1];
-  const isOurs = readOr(`/proc/${pid}/cmdline`).includes(join(stateFolder, 'kp2pcm/watch.py'));
-  return pid !== undefined && isOurs ? Number(pid) : undefined;
+/** The pid of the watcher of the agents with this HA_RSCTMP. */
+export function findWatcher(stateFolder: string): number | undefined {
+  const pid = /^(\d+) /.exec(readOrEmpty(join(stateFolder, 'kp2pcm/heartbeat')))?.[1];
+  return pid !== undefined && isWatcher(pid, stateFolder) ? Number(pid) : undefined;
 }
 
-/** With the programs that it has just called. */
-export function endWatching(stateFolder: string): void {
-  const pid = watchingProcess(stateFolder);
+export function isWatcher(pid: string, stateFolder: string): boolean {
+  return readOrEmpty(`/proc/${pid}/cmdline`).includes(`watcher.py\0run\0${stateFolder}\0`);
+}
+
+/** Kills the watcher and the programs that it has just called. */
+export function endWatcher(stateFolder: string): void {
+  const pid = findWatcher(stateFolder);
   if (pid !== undefined) process.kill(-pid, 'SIGKILL');
 }
 
-function readOr(path: string, otherwise = ''): string {
+export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    return otherwise;
+    return '';
   }
 }

@@ -60,9 +60,7 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
     .replaceAll('kp_interface_eth0', 'kp_link_eth0');
   const former = JSON.parse(text, (_, value) => {
     if (value?.id === 'link-eth0') return { ...value, agent: 'ocf:heartbeat:ethmonitor' };
-    if (value?.id !== 'check-chk_haproxy') return value;
-    const { interval, ...attributes } = value.attributes;
-    return { ...value, attributes, operations: [{ name: 'monitor', options: { interval: `${interval}s` } }] };
+    return value;
   }) as Plan;
   expect(summaryOf(former, now, comparePlans(former, now))).toEqual([
     'interface-eth0 is a new check (link of eth0, at once): VI_WEB: cannot run where eth0 has no link.',

@@ -15,7 +15,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs property set stonith-enabled=false no-quorum-policy=ignore$/, ''],
   // The attribute of a link is also in the rule for checks that have not reported.
   [
-    /^pcs resource create interface-(\S+) (?:ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s|ocf:heartbeat:ethmonitor interface=\1 name=ethmonitor_\S+ link_status_only=true repeat_count=1 op monitor interval=3s) timeout=20s clone$/,
+    /^pcs resource create interface-(\S+) (?:ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s timeout=20s meta failure-timeout=60s|ocf:heartbeat:ethmonitor interface=\1 name=ethmonitor_\S+ link_status_only=true repeat_count=1 op monitor interval=3s timeout=20s) clone$/,
     '',
   ],
   [

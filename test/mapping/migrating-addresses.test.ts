@@ -74,7 +74,7 @@ describe('the addresses of an instance', () => {
       expect(others[index]).toMatchObject({ agent: 'ocf:kp2pcm:vip', attributes: own });
       if (left !== undefined) expect(others[index]?.attributes).not.toHaveProperty(left);
     }
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 
   it('share one for each way of announcing them', () => {

@@ -144,15 +144,15 @@ describe('weights', () => {
       attributes: {
         command: "/bin/chk -x 'a b'",
         name: 'kp_check_chk',
-        interval: '2',
         rise: '2',
         fall: '3',
         timeout: '3',
         user: 'nobody',
       },
-      operations: [{ name: 'monitor', options: { interval: '30s', timeout: '20s' } }],
+      operations: [{ name: 'monitor', options: { interval: '2s', timeout: '20s' } }],
+      meta: { 'failure-timeout': '60s' },
     });
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 
   it.each([

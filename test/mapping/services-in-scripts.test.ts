@@ -84,7 +84,7 @@ describe('with --manage-services', () => {
     const plan = planOf(scripts);
     expect(membersOf(plan)).toEqual([['ip-VI_1', 'squid']]);
     expect(services(plan)).toEqual(['systemd:squid']);
-    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
+    expect(plan.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
     expect(new Set(fatesOf(plan).map((fate) => fate.split(' ')[1]))).toEqual(new Set(['equivalent']));
     expect(plan.manualSteps.map(({ instruction }) => instruction).join()).toContain(
       'systemctl disable squid',

@@ -219,7 +219,12 @@ describe('addresses', () => {
       for (const [name, value] of Object.entries(own))
         if (value === undefined) expect(found.attributes).not.toHaveProperty(name);
     }
-    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip', 'address']);
+    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual([
+      'vip',
+      'address',
+      'track',
+      'watcher.py',
+    ]);
     const refused = diagnostics.filter(({ code }) => code === 'KP364').map(({ summary }) => summary);
     expect(refused).toEqual([
       'no node has 10.0.0.5: the kernel refuses it with autojoin',

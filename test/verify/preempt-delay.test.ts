@@ -48,7 +48,7 @@ describe('the outcome of preempt_delay', () => {
     const nodes = { lb1: node(200, 'nopreempt\n    preempt_delay 60'), lb2: node(150, 'nopreempt') };
     const { plan } = translateNodes(nodes);
     expect(fatesIn(translateNodes(nodes))).toEqual(['ignored']);
-    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['track', 'vip']);
+    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'track', 'watcher.py']);
   });
 });
 

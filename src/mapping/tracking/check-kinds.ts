@@ -12,7 +12,7 @@ import type {
 import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
-import { type Contribution, fatesOf, originOf } from '../contribution.ts';
+import { type Contribution, fatesOf, originOf, retriedAfterFailure } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { basesOf } from '../placement/scores.ts';
@@ -37,6 +37,14 @@ const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 const scoreUnlessOwn = (block: string) =>
   `The score of the location rule, unless the ${block} entry has its own weight.`;
 
+/** How often the monitor reads a tracked file or counts processes. The kernel notified Keepalived of each change. */
+const pollInterval = '1s';
+
+/** Pacemaker counts whole milliseconds, and takes an interval of 0 for a probe. */
+function formatInterval(intervalMs: number): string {
+  return intervalMs % 1000 === 0 ? `${intervalMs / 1000}s` : `${Math.ceil(intervalMs)}ms`;
+}
+
 const scripts: CheckKind<VrrpScript> = {
   rule: 'track-script',
   sentence:
@@ -49,12 +57,13 @@ const scripts: CheckKind<VrrpScript> = {
     attributes: {
       command: joinArguments(argv),
       name: attribute,
-      interval: String(intervalMs / 1000),
       rise: String(rise),
       fall: String(fall),
       timeout: String(timeoutMs / 1000),
       ...user,
     },
+    operations: formatInterval(intervalMs),
+    meta: retriedAfterFailure,
     does: `runs vrrp_script ${name} and sets ${attribute}: 0 success, 1 failure`,
   }),
   fidelity: 'exact',
@@ -66,7 +75,7 @@ const scripts: CheckKind<VrrpScript> = {
     reason: `The agent ${id} runs it on each node and sets the attribute ${attribute}.`,
     lines: {
       script: exact(`The command that ${id} runs, exactly as written, without a shell.`),
-      interval: exact(`A parameter of ${id}.`),
+      interval: exact(`The interval of the monitor of ${id}, which runs the script.`),
       timeout: exact(`${id} ends the script after this time and counts a failure.`),
       rise: exact(`A parameter of ${id}.`),
       fall: exact(`A parameter of ${id}.`),
@@ -80,7 +89,7 @@ const scripts: CheckKind<VrrpScript> = {
 const files: CheckKind<TrackedFile> = {
   rule: 'track-file',
   sentence:
-    'a tracked file becomes a cloned agent that reads it when it changes and sets a node attribute, whose value is a score of the group',
+    'a tracked file becomes a cloned agent that reads it each second and sets a node attribute, whose value is a score of the group',
   kind: 'file',
   checksIn: ({ checks }) => checks.files,
   definedIn: ({ trackFiles }) => trackFiles,
@@ -95,13 +104,15 @@ const files: CheckKind<TrackedFile> = {
       ...(initial && { init: String(initial.value) }),
       ...(initial?.overwrite && { overwrite: 'true' }),
     },
+    operations: pollInterval,
+    meta: retriedAfterFailure,
     does: `reads track_file ${name} and sets ${attribute} to its effect on the priority`,
   }),
   noun: 'tracked file',
   keyword: 'track_file',
   fate: ({ id, attribute }) => ({
     fate: 'equivalent',
-    reason: `The agent ${id} reads the file when it changes, and sets the attribute ${attribute}.`,
+    reason: `The agent ${id} reads the file each second, and sets the attribute ${attribute}.`,
     lines: {
       file: `The file that ${id} reads.`,
       weight: `${id} multiplies the value with it, unless the track_file entry has its own weight.`,
@@ -128,6 +139,8 @@ const processes: CheckKind<TrackedProcess> = {
       ...(tracked.terminateDelayMs > 0 && { terminate_delay: String(tracked.terminateDelayMs / 1000) }),
       ...(tracked.forkDelayMs > 0 && { fork_delay: String(tracked.forkDelayMs / 1000) }),
     },
+    operations: pollInterval,
+    meta: retriedAfterFailure,
     does: `counts the processes of vrrp_track_process ${name} and sets ${attribute}: 0 enough, 1 not`,
   }),
   states: { up: ['eq', '0', 'runs'], down: ['eq', '1', 'does not run'] },
@@ -138,7 +151,7 @@ const processes: CheckKind<TrackedProcess> = {
     const waits = `How long ${id} waits before a change has an effect, in whole seconds.`;
     return {
       fate: 'equivalent',
-      reason: `The agent ${id} counts such processes, and notices within a second when one ends or starts.`,
+      reason: `The agent ${id} counts such processes each second.`,
       lines: {
         process: `The process that ${id} looks for.`,
         param_match: `How ${id} compares the arguments.`,

@@ -225,24 +225,15 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
   };
 }
 
-/** How often Pacemaker asks whether the process that looks after everything tracked still answers. */
-const answering = '30s';
-
 /** The agent of nodes with one definition. Others, and those that do not need it, do not run it. */
 function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, cluster: FailoverCluster) {
   const { name } = variant.definition;
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
-  const { does, fidelity = 'equivalent', operations = answering, ...parts } = made;
+  const { does, fidelity = 'equivalent', ...parts } = made;
   const origin = originOf(rule, fidelity, does, variant.directives);
-  return clonedOn(
-    primitive({ ...parts, id: variant.id, operations, origin }),
-    variant.nodes,
-    cluster,
-    (node) =>
-      noun
-        ? `${node} does not define the ${noun} ${name} like this`
-        : `nothing on ${node} depends on ${name}`,
+  return clonedOn(primitive({ ...parts, id: variant.id, origin }), variant.nodes, cluster, (node) =>
+    noun ? `${node} does not define the ${noun} ${name} like this` : `nothing on ${node} depends on ${name}`,
   );
 }
 

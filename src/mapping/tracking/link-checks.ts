@@ -1,6 +1,7 @@
+import { agentText, watcherPath } from '../../../templates/agents/index.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
-import type { AgentProfile } from '../../plan/plan.ts';
-import { fatesOf } from '../contribution.ts';
+import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
+import { fatesOf, retriedAfterFailure } from '../contribution.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
 import { type CheckKind, checkRule } from './check-rule.ts';
@@ -40,6 +41,9 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
+      // The watcher calls the agent at each change. The monitor replaces a watcher that hangs.
+      operations: '30s',
+      meta: retriedAfterFailure,
       does: `monitors the link of ${name} and sets ${attribute}: 0 up, 1 down`,
     }),
     states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
@@ -54,9 +58,20 @@ const untrackedOwnInterfaces: Rule['apply'] = ({ groups }) => ({
   ),
 });
 
+const watcherFile: PlanFile = {
+  path: watcherPath,
+  // Pacemaker lists only executable files as agents.
+  mode: '0644',
+  content: agentText['watcher.py'],
+  why: 'program of kp2pcm-watcher.service, which reports link changes and deleted VIPs to the agents',
+};
+
 export const trackInterface: Rule = {
   name: common.rule,
   sentence: common.sentence,
-  apply: (context) =>
-    checkRule(linkChecks[chooseProfile(context.options)], untrackedOwnInterfaces).apply(context),
+  apply(context) {
+    const profile = chooseProfile(context.options);
+    const links = checkRule(linkChecks[profile], untrackedOwnInterfaces).apply(context);
+    return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
+  },
 };

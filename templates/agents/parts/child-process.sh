@@ -1,7 +1,21 @@
-# Commands that run as Keepalived runs its scripts.
+# Runs scripts as Keepalived runs them.
+
+script_umask=${OCF_RESKEY_umask:-0177}
+
+umask_parameter() {
+  parameter umask string 0177 'Umask of scripts' \
+    "The umask that scripts inherit, in octal. The default is Keepalived's."
+}
+
+need_umask() {
+  case $script_umask in
+    [0-7][0-7][0-7] | 0[0-7][0-7][0-7]) ;;
+    *) invalid "umask must be an octal number such as 0022: $script_umask" ;;
+  esac
+}
 
 # Without a user it is keepalived_script if that account exists, else root, as in Keepalived; without a group the user's own.
-# Sets run_uid and run_gid, and run_as: the words before a command that let it run with this group only.
+# Sets run_uid and run_gid.
 find_account() { # USER GROUP
   user=${1:-}
   group=${2:-}
@@ -14,17 +28,62 @@ find_account() { # USER GROUP
   else
     run_gid=$(getent group -- "$group" | cut -d: -f3)
   fi
-  [ -n "$run_gid" ] || return 1
-  run_as=
-  if [ "$run_uid:$run_gid" != 0:0 ] && [ "$(id -u)" -eq 0 ]; then
-    run_as="setpriv --reuid $run_uid --regid $run_gid --groups $run_gid --"
-  fi
+  [ -n "$run_gid" ]
 }
 
-# In place of this process, as Keepalived's children run: their files are for their owner only.
+# A shell ignores SIGINT and SIGQUIT in the background. env can undo that from coreutils 8.31 on.
+find_signal_option() {
+  if env --default-signal true 2>/dev/null; then echo --default-signal; fi
+}
+
+# This shell code runs as the script's user and replaces itself with the script. It writes to descriptor 3 the pid of its
+# parent, and then the problem if it cannot start the script. A shell would run a file without `#!` by itself. Keepalived does
+# that only if it was built with libmagic, which Debian's is not.
+# shellcheck disable=SC2016 # the inner shell expands it
+launcher='
+give_up() { echo "$1" >&3; exit 127; }
+printf "%s " "$PPID" >&3
+if [ -r /etc/kp2pcm/environment ]; then set -a; . /etc/kp2pcm/environment; set +a; fi
+kp_file=$1
+case $1 in */*) ;; *)
+  set -f; IFS=:; kp_file=
+  for kp_folder in $PATH; do
+    if [ -f "$kp_folder/$1" ] && [ -x "$kp_folder/$1" ]; then kp_file=$kp_folder/$1; break; fi
+  done
+  unset IFS ;;
+esac
+if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing; fi
+if [ -r "$kp_file" ]; then
+  IFS= read -r kp_line <"$kp_file"
+  case $kp_line in
+    ?ELF*) ;;
+    "#!"*) read -r kp_interpreter kp_line <<END
+${kp_line#??}
+END
+      [ -x "$kp_interpreter" ] || give_up unrunnable ;;
+    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable ;;
+  esac
+fi
+exec "$@" 3>&-'
+
+# Replaces this process with the script: in /, with Keepalived's umask, as its user with one group only, and with no
+# variable of Pacemaker or of an administrator's shell. WRAPPER is the words of a command that gives it a process group.
+exec_script() { # WRAPPER COMMAND ARGUMENT ...
+  wrapper=$1
+  shift
+  if [ "$run_uid:$run_gid" != 0:0 ] && [ "$(id -u)" -eq 0 ]; then
+    wrapper="$wrapper setpriv --reuid $run_uid --regid $run_gid --groups $run_gid --"
+  fi
+  cd / || exit
+  umask "$script_umask"
+  # shellcheck disable=SC2086 # lists of words
+  exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" kp2pcm "$@"
+}
+
+# The same for a script whose result does not matter.
 run_as_child() { # COMMAND ARGUMENT ...
-  # shellcheck disable=SC2086 # words
-  cd / && umask 0177 && exec setsid $run_as "$@"
+  signal_option=$(find_signal_option)
+  exec_script setsid "$@" 3>/dev/null
 }
 
 # For `tries` tenths of a second at most, or times `pause_s`. `sleep` also lets the shell collect the children that have ended.

@@ -121,9 +121,9 @@ stop() {
 is_started() {
   validate
   if with_words is_running "$words"; then return 0; fi
-  # Keepalived, too, adds again what has gone: the kernel takes routes along with an address or a link. parts/watch.py does not
+  # Keepalived, too, adds again what has gone: the kernel takes routes along with an address or a link. The watcher does not
   # wait for the next monitor.
-  if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_SEEN_AT:-}" ]; then return 1; fi
+  if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
   lock_state
   [ -f "$state_file" ] || return 1
   had=$(cat "$state_file")

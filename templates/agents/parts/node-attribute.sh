@@ -10,9 +10,10 @@ need_name() {
   is_name "$name" || invalid "name must be letters, digits, '_', '.' and '-': $name"
 }
 
-# At each monitor, since it is lost when this node's attribute daemon restarts.
 set_attribute() { # VALUE
-  attrd_updater -n "$name" -U "$1" -d 0 >/dev/null || say "attrd_updater could not set $name to $1"
+  attrd_updater -n "$name" -U "$1" -d 0 >/dev/null && return
+  say "attrd_updater could not set $name to $1"
+  return 1
 }
 
 clear_attribute() {

@@ -92,18 +92,31 @@ say() {
   printf '%s(%s): %s\n' "$agent" "$instance" "$1" >&2
 }
 
+# For the background, where Pacemaker does not read the standard error.
+log() {
+  logger -t "$agent($id)" -- "$1"
+}
+
+# `pcs status` shows the reason with the failed action.
+give_exit_reason() { # WHY
+  printf 'ocf-exit-reason:%s\n' "$1" >&2
+}
+
 fail() { # WHY
-  say "$1"
+  give_exit_reason "$1"
   exit "$OCF_ERR_GENERIC"
 }
 
 # Ends because of parameters or of what this node lacks. A stop that fails would block the node.
 refuse() { # STATUS WHY
-  say "$2"
   case $action in
-    stop) exit "$OCF_SUCCESS" ;;
+    stop)
+      say "$2"
+      exit "$OCF_SUCCESS"
+      ;;
     start | monitor) refused ;;
   esac
+  give_exit_reason "$2"
   exit "$1"
 }
 
@@ -115,6 +128,15 @@ need() { # PROGRAM ...
   for tool; do
     command -v "$tool" >/dev/null || refuse "$OCF_ERR_INSTALLED" "not installed: $tool"
   done
+}
+
+# Pacemaker waits for every process that has the agent's output open. Only exec closes it: after a redirection of a function,
+# the shell keeps a copy.
+run_in_background() { # FUNCTION ARGUMENT ...
+  (
+    exec </dev/null >/dev/null 2>&1
+    "$@"
+  ) &
 }
 
 is_whole() {
