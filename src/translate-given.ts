@@ -8,6 +8,7 @@ import { keepalivedFindings } from './keepalived/findings.ts';
 import { mistakeFindings } from './keepalived/mistakes/findings.ts';
 import { isNodeName } from './node-name.ts';
 import { quoteText } from './shell/quote-text.ts';
+import { isAboutSeveralClusters, putSeveralClustersFirst } from './survey/several-clusters.ts';
 import { translate } from './translate.ts';
 import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
 
@@ -40,7 +41,11 @@ export function translateGiven(
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
   }
   const said = withAccepted(translation.diagnostics, (translation.plan && read.companion.accepted) ?? []);
-  return { ...translation, diagnostics: sortDiagnostics([...said, ...read.diagnostics]), sources };
+  return {
+    ...translation,
+    diagnostics: putSeveralClustersFirst(sortDiagnostics([...said, ...read.diagnostics])),
+    sources,
+  };
 }
 
 /**
@@ -68,7 +73,8 @@ function withoutIdleNodes(
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
   // The other messages are about a plan that is not written.
-  return { ...refused, diagnostics: sortDiagnostics([...problems, ...lost]) };
+  const several = translation.diagnostics.filter(isAboutSeveralClusters);
+  return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
 
 /** An include that is lost, a brace too many or too few, a merge conflict, a block that Keepalived skips. */

@@ -106,11 +106,24 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   ],
   // What fails over where is a matter of the model of Pacemaker's scores.
   diff: ['emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
+  // Which of many hosts form a cluster, and the table about them.
+  survey: [
+    'diff',
+    'emit',
+    'diagnostics',
+    'plan',
+    'cluster',
+    'keepalived',
+    'shell',
+    'grammar',
+    'src/read-nodes.ts',
+  ],
   'src/quote-xml.ts': [],
   'src/shown-source.ts': ['keepalived', 'grammar'],
   'src/translation.ts': ['plan', 'companion', 'keepalived', 'grammar'],
   'src/read-nodes.ts': ['keepalived', 'grammar', 'src/shown-source.ts'],
   'src/translate.ts': [
+    'survey',
     'emit',
     'mapping',
     'verify',
@@ -123,6 +136,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/node-name.ts': [],
   'src/translate-given.ts': [
+    'survey',
     'cluster',
     'keepalived',
     'diagnostics',
@@ -151,6 +165,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   // It uses the library as everybody does.
   page: ['src/index.ts'],
   cli: [
+    'survey',
     'emit',
     'diff',
     'verify',

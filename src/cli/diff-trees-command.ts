@@ -1,0 +1,84 @@
+import { join, resolve } from 'node:path';
+import { compareText } from '../../grammar/source/diagnostic.ts';
+import type { Compared } from '../diff/compare-bundles.ts';
+import { diffArtefacts } from '../diff/compare-plans.ts';
+import { type ClusterComparison, compareDirectory, type DirectoryPair } from '../diff/compare-trees.ts';
+import { renderTreesAsMarkdown, renderTreesAsText } from '../diff/render-trees.ts';
+import { emitArtefacts } from '../emit/artefacts.ts';
+import { thisBuild } from '../emit/build-identity.ts';
+import { visibleJson } from '../shell/quote-text.ts';
+import { reasonsOfDifference } from './bundle-origin.ts';
+import {
+  findOutputDirectories,
+  reportNoOutputDirectory,
+  requireDirectories,
+  restoreSession,
+  showPath,
+} from './output-directories.ts';
+import { loadBundle, withEarlierPlan } from './read-bundle.ts';
+import { type CommandResult, exitCodes, type Session } from './session.ts';
+import { translateFiles } from './translate-files.ts';
+
+/** `kp2pcm diff --recursive OLD NEW`: compares the output directories of two trees, such as two commits of a repository. */
+export async function runTreeDiff(session: Session): Promise<CommandResult> {
+  const { words, io, options, colours } = session;
+  const refusal = requireDirectories(words, io.cwd);
+  if (refusal) return refusal;
+  const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
+  // One tree may be inside the other one.
+  const listDirectories = (top: string, other: string): Set<string> =>
+    new Set(findOutputDirectories(top, other).map((path) => showPath(top, path)));
+  const [inOld, inNew] = [listDirectories(oldTop, newTop), listDirectories(newTop, oldTop)];
+  const directories = [...new Set([...inOld, ...inNew])].sort(compareText);
+  if (directories.length === 0) return reportNoOutputDirectory(words);
+  const enter = (cwd: string): Session => ({ ...session, io: { ...io, cwd }, options: {} });
+  const clusters: ClusterComparison[] = [];
+  const unchanged: string[] = [];
+  for (const directory of directories) {
+    const before = inOld.has(directory) ? loadBundle(directory, enter(oldTop)) : undefined;
+    const after = inNew.has(directory) ? loadBundle(directory, enter(newTop)) : undefined;
+    if (before && 'exitCode' in before) return before;
+    if (after && 'exitCode' in after) return after;
+    const state = after && (await regenerateInMemory(directory, after, enter(newTop)));
+    // Files that were edited in the old tree are not the business of this change.
+    const comparison = compareDirectory({
+      directory,
+      before: before && { ...before, edited: [] },
+      after,
+      ...state,
+    });
+    if (comparison) clusters.push(comparison);
+    else unchanged.push(directory);
+  }
+  const trees = { clusters, unchanged };
+  return {
+    exitCode: clusters.length === 0 ? exitCodes.done : exitCodes.different,
+    output:
+      options.format === 'json'
+        ? visibleJson({ format: 'kp2pcm.tree-diff/1', ...trees })
+        : options.format === 'markdown'
+          ? renderTreesAsMarkdown(trees, options)
+          : renderTreesAsText(trees, options, colours),
+  };
+}
+
+/** Translates the configuration of a directory as `kp2pcm regenerate` would, in case its author has forgotten to. */
+async function regenerateInMemory(
+  directory: string,
+  stored: Compared,
+  session: Session,
+): Promise<Pick<DirectoryPair, 'regenerated' | 'problem'>> {
+  const path = join(session.io.cwd, directory);
+  const restored = await restoreSession(path, session);
+  const translated =
+    'exitCode' in restored ? restored : await translateFiles(withEarlierPlan(restored, path));
+  if ('exitCode' in translated) {
+    const error = translated.diagnostics?.find(({ severity }) => severity === 'error');
+    return { problem: error ? `${error.summary} (${error.code})` : 'the translation has failed' };
+  }
+  const { plan, input } = translated;
+  const artefacts = emitArtefacts(plan, undefined, input.options.pcs);
+  if (diffArtefacts(stored.artefacts, artefacts).length === 0) return {};
+  const reasons = reasonsOfDifference(path, directory, stored.plan, plan).map(({ summary }) => summary);
+  return { regenerated: { files: { plan, artefacts, build: thisBuild }, reasons } };
+}

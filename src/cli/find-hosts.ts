@@ -1,0 +1,61 @@
+import { basename, join, resolve } from 'node:path';
+import { assumedNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
+import type { HostFile } from '../survey/translation-command.ts';
+import { listSubdirectories, namesIn, readDisk, statusOf } from './disk-file-tree.ts';
+import { configurationIn, splitWord } from './inputs.ts';
+
+/** Documents, scripts and templates can contain a vrrp_instance without being the configuration of a host. */
+const otherFormats = /\.(?:md|rst|html?|j2|jinja2?|erb|tm?pl|sh|py|ya?ml|json|diff|patch)$/i;
+
+/** Finds the hosts that the arguments of `survey` name. A host that several arguments name is listed once. */
+export function findHosts(words: readonly string[], cwd: string): HostFile[] {
+  const hosts = words.flatMap((word): HostFile[] => {
+    const { name, file: path } = splitWord(word);
+    if (name !== undefined) return [{ name, path }];
+    if (statusOf(resolve(cwd, path))?.isDirectory()) return findHostsIn(path, cwd);
+    return [{ name: nameHostOfFile(resolve(cwd, path)), path }];
+  });
+  return [...new Map(hosts.map((host) => [`${host.name}=${resolve(cwd, host.path)}`, host])).values()];
+}
+
+function nameHostOfFile(absolutePath: string): string {
+  return nodeNameOfFile(absolutePath) ?? nodeNameOfDirectory(absolutePath) ?? assumedNodeName;
+}
+
+function findHostsIn(directory: string, cwd: string): HostFile[] {
+  const absolute = resolve(cwd, directory);
+  const main = configurationIn(absolute);
+  if (main !== undefined) return [{ name: nameHostOfFile(main), path: directory }];
+  // The other files in the tree of a host are included files, not further hosts.
+  if (statusOf(join(absolute, 'etc/keepalived'))?.isDirectory())
+    return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
+  // A symbolic link is followed only if it leads directly to a host, so that the search cannot run in a circle.
+  const searched = new Set(listSubdirectories(absolute));
+  const subdirectories = (namesIn(absolute) ?? []).filter(
+    (name) =>
+      searched.has(name) || (!name.startsWith('.') && configurationIn(join(absolute, name)) !== undefined),
+  );
+  return [
+    ...findHostFiles(absolute).map((name) => ({
+      name: nameHostOfFile(join(absolute, name)),
+      path: join(directory, name),
+    })),
+    ...subdirectories.flatMap((name) => findHostsIn(join(directory, name), cwd)),
+  ];
+}
+
+/** Returns the files *.conf, and other files with a vrrp_instance unless they are copies such as lb1.conf.bak. */
+function findHostFiles(directory: string): string[] {
+  const files = (namesIn(directory) ?? []).filter(
+    (name) =>
+      !name.startsWith('.') && !otherFormats.test(name) && !statusOf(join(directory, name))?.isDirectory(),
+  );
+  const isConf = (name: string): boolean => /\.conf$/i.test(name);
+  const named = new Set(files.filter(isConf).map(nodeNameOfFile));
+  return files.filter((name) => {
+    if (isConf(name)) return true;
+    if (named.has(nodeNameOfFile(name))) return false;
+    const content = readDisk(join(directory, name), 'included');
+    return content.kind === 'text' && /^[ \t\ufeff]*vrrp_instance\s/m.test(content.text);
+  });
+}

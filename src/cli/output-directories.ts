@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
+import { useFindings } from '../diagnostics/catalogue.ts';
+import { checksumsName } from '../emit/scripts.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+import { quoteText } from '../shell/quote-text.ts';
+import { readRememberedArguments } from './bundle-origin.ts';
+import { listSubdirectories, statusOf } from './disk-file-tree.ts';
+import { splitWord } from './inputs.ts';
+import { withEarlierPlan } from './read-bundle.ts';
+import { type CommandResult, type Session, wrongUse } from './session.ts';
+import { translateFiles } from './translate-files.ts';
+import { hasOwnPlan } from './write-bundle.ts';
+
+/**
+ * Returns the absolute paths of all output directories in a tree.
+ *
+ * @param excluded a directory that is not searched
+ */
+export function findOutputDirectories(top: string, excluded?: string): string[] {
+  // 0.1.0 wrote no checksums. Its directories are found too, so that they are reported and not silently left out.
+  const isOutput =
+    existsSync(join(top, checksumsName)) || (existsSync(join(top, 'migrate.sh')) && hasOwnPlan(top));
+  const below = listSubdirectories(top)
+    .map((name) => join(top, name))
+    .filter((path) => path !== excluded);
+  return [...(isOutput ? [top] : []), ...below.flatMap((path) => findOutputDirectories(path, excluded))];
+}
+
+/** Refuses the first argument that is not a directory. */
+export function requireDirectories(words: readonly string[], cwd: string): CommandResult | undefined {
+  const wrong = words.find((word) => word === '' || !statusOf(resolve(cwd, word))?.isDirectory());
+  return wrong === undefined
+    ? undefined
+    : wrongUse(useFindings.noOutputDirectory, { summary: `'${wrong}' is not a directory` });
+}
+
+export function reportNoOutputDirectory(words: readonly string[]): CommandResult {
+  return wrongUse(useFindings.noOutputDirectory, {
+    summary: `there is no output directory of kp2pcm in ${words.map((word) => `'${word}'`).join(' or ')}`,
+    help: 'write one first: kp2pcm -o migration lb1.conf lb2.conf',
+  });
+}
+
+/** Returns a path as it is shown to the user. */
+export function showPath(from: string, path: string): string {
+  return relative(from, path).split(sep).join('/') || '.';
+}
+
+/**
+ * Returns the session of the command that wrote an output directory: its files, its options and its working directory.
+ * The directory does not record the working directory, so it is the one in which all remembered files exist.
+ */
+export async function restoreSession(directory: string, session: Session): Promise<Session | CommandResult> {
+  const shown = showPath(session.io.cwd, directory);
+  const help = `write it again with its files: kp2pcm -o ${quoteText(shown)} lb1.conf lb2.conf`;
+  const found = readRememberedArguments(directory, shown);
+  if ('problem' in found) return wrongUse(useFindings.notRemembered, { summary: found.problem, help });
+  const files = found.words.map((word) => splitWord(word).file);
+  const places = [...listParents(directory), session.io.cwd];
+  const locate = (cwd: string): string[] => files.map((file) => resolve(cwd, file));
+  const complete = places.filter((cwd) => locate(cwd).every((path) => existsSync(path)));
+  const distinct = [...new Map(complete.map((cwd) => [locate(cwd).join('\0'), cwd])).values()];
+  const candidates = distinct.map((cwd) => ({
+    ...session,
+    io: { ...session.io, cwd },
+    words: found.words,
+    options: { ...found.options, ...session.options, output: showPath(cwd, directory) },
+  }));
+  if (candidates.length === 0)
+    return wrongUse(useFindings.notRemembered, {
+      summary: `'${shown}' was written from ${files.join(', ')}, and not all of these files were found`,
+      detail: 'kp2pcm looked in the working directory and in the directories above the output directory.',
+      help,
+    });
+  const [chosen, ...others] =
+    candidates.length > 1 ? await keepSameCluster(candidates, directory) : candidates;
+  if (chosen && others.length === 0) return chosen;
+  return wrongUse(useFindings.notRemembered, {
+    summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${showPath(session.io.cwd, cwd)}'`).join(' and in ')}`,
+    help: 'write the directory again from another working directory, so that its paths name only one set of files',
+  });
+}
+
+/** Returns the directory and those above it, up to the top of its Git repository. */
+function listParents(directory: string): string[] {
+  const isTop = dirname(directory) === directory || existsSync(join(directory, '.git'));
+  return isTop ? [directory] : [directory, ...listParents(dirname(directory))];
+}
+
+/** Several clusters may use the same file names. Keeps the sessions whose files have a VIP of the stored plan. */
+async function keepSameCluster(candidates: readonly Session[], directory: string): Promise<Session[]> {
+  const listVips = (plan: Plan): string[] => contentsOf(plan).addresses.map(({ address }) => address);
+  const kept: Session[] = [];
+  for (const candidate of candidates) {
+    const request = withEarlierPlan(candidate, directory);
+    const translated = await translateFiles(request);
+    const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
+    // Files with errors may be the right ones.
+    if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
+      kept.push(candidate);
+  }
+  return kept;
+}
+
+/**
+ * Prepares the messages about one output directory for a list with those of others: file names become paths from the
+ * user's working directory, and a message without a place begins with the directory.
+ *
+ * @param restored the session in which the messages arose
+ */
+export function relocateMessages(
+  { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,
+  restored: Session,
+  cwd: string,
+): Required<Pick<CommandResult, 'diagnostics' | 'sources'>> {
+  const relocate = (file: string): string => showPath(cwd, resolve(restored.io.cwd, pathOf(file)));
+  const move = <T extends { readonly at?: Span }>(item: T): T =>
+    item.at ? { ...item, at: { ...item.at, file: relocate(item.at.file) } } : item;
+  const shown = showPath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
+  const relocateDiagnostic = (diagnostic: Diagnostic): Diagnostic => ({
+    ...move(diagnostic),
+    ...(!diagnostic.at &&
+      !diagnostic.summary.includes(`'${shown}'`) && { summary: `${shown}: ${diagnostic.summary}` }),
+    notes: diagnostic.notes.map(move),
+    ...(diagnostic.suggestion && { suggestion: move(diagnostic.suggestion) }),
+  });
+  return {
+    diagnostics: diagnostics.map(relocateDiagnostic),
+    sources: sources.map((source) => ({ ...source, name: relocate(source.name) })),
+  };
+}

@@ -1,0 +1,75 @@
+import { resolve } from 'node:path';
+import { visibleLine } from '../shell/quote-text.ts';
+import { readChecksumsText } from './bundle-origin.ts';
+import {
+  findOutputDirectories,
+  relocateMessages,
+  reportNoOutputDirectory,
+  requireDirectories,
+  restoreSession,
+  showPath,
+} from './output-directories.ts';
+import { type CommandResult, exitCodes, type Session } from './session.ts';
+import { runTranslate } from './translate-commands.ts';
+import { alteredFiles } from './write-bundle.ts';
+
+const outcomes = ['up to date', 'regenerated', 'out of date', 'failed'] as const;
+
+interface DirectoryResult extends CommandResult {
+  readonly outcome: (typeof outcomes)[number];
+}
+
+/** `kp2pcm regenerate [--check] [DIRS…]`: writes or checks every output directory, with the arguments that it remembers. */
+export async function runRegenerate(session: Session): Promise<CommandResult> {
+  const { cwd } = session.io;
+  const words = session.words.length > 0 ? session.words : ['.'];
+  const refusal = requireDirectories(words, cwd);
+  if (refusal) return refusal;
+  const directories = [...new Set(words.flatMap((word) => findOutputDirectories(resolve(cwd, word))))];
+  if (directories.length === 0) return reportNoOutputDirectory(words);
+  const results: DirectoryResult[] = [];
+  const lines: string[] = [];
+  // A directory that fails does not stop the others. Each one is written completely or not at all.
+  for (const directory of directories) {
+    const result = await regenerateDirectory(directory, session);
+    results.push(result);
+    if (result.outcome === 'up to date') continue;
+    lines.push(`${visibleLine(showPath(cwd, directory))}: ${result.outcome}\n`);
+    lines.push((result.output ?? '').replace(/^(?=.)/gm, '  '));
+  }
+  return {
+    exitCode: results.reduce((worst, { exitCode }) => Math.max(worst, exitCode), 0),
+    output: lines.join('') + summarize(results),
+    diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
+    sources: results.flatMap(({ sources = [] }) => sources),
+  };
+}
+
+async function regenerateDirectory(directory: string, session: Session): Promise<DirectoryResult> {
+  const restored = await restoreSession(directory, session);
+  if ('exitCode' in restored) return { ...restored, outcome: 'failed' };
+  const readState = (): string => readChecksumsText(directory) + alteredFiles(directory).join();
+  const { check } = session.options;
+  const formerState = check ? undefined : readState();
+  const result = await runTranslate(restored);
+  const { exitCode, output = '' } = result;
+  const messages = relocateMessages(result, restored, session.io.cwd);
+  if (exitCode === exitCodes.done) {
+    const outcome = check || readState() === formerState ? 'up to date' : 'regenerated';
+    return { ...messages, exitCode, outcome };
+  }
+  return {
+    ...messages,
+    exitCode,
+    output,
+    outcome: exitCode === exitCodes.different ? 'out of date' : 'failed',
+  };
+}
+
+function summarize(results: readonly DirectoryResult[]): string {
+  const counts = outcomes.flatMap((wanted) => {
+    const count = results.filter(({ outcome }) => outcome === wanted).length;
+    return count > 0 ? `${count} ${wanted}` : [];
+  });
+  return `${results.length} output ${results.length === 1 ? 'directory' : 'directories'}: ${counts.join(', ')}\n`;
+}

@@ -1,0 +1,69 @@
+import { join } from 'node:path';
+import { useFindings } from '../diagnostics/catalogue.ts';
+import { renderSurvey } from '../survey/render-survey.ts';
+import {
+  describeGroup,
+  findClusters,
+  readHost,
+  type SkippedHost,
+  type SurveyedCluster,
+  type SurveyedHost,
+} from '../survey/survey.ts';
+import { createCommandWriter, type HostFile, toArgument } from '../survey/translation-command.ts';
+import type { Translation } from '../translation.ts';
+import { argumentsOf } from './bundle-origin.ts';
+import { statusOf } from './disk-file-tree.ts';
+import { findHosts } from './find-hosts.ts';
+import { companionName, resolveInputs } from './inputs.ts';
+import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
+import { givenInput, translateFiles } from './translate-files.ts';
+
+/** `kp2pcm survey PATHS…`: finds the clusters among many hosts, and says what the migration of each one needs. */
+export async function runSurvey(given: Session): Promise<CommandResult> {
+  const { format, ...options } = given.options;
+  const session = { ...given, options };
+  const { cwd } = session.io;
+  const files = findHosts(session.words, cwd);
+  const hosts: (SurveyedHost | SkippedHost)[] = [];
+  for (const file of files) hosts.push(await readHostFile(file, session));
+  const skipped = hosts.filter((host) => 'reason' in host);
+  const groups = findClusters(hosts.filter((host) => 'instances' in host));
+  if (groups.length === 0)
+    return wrongUse(useFindings.noHosts, {
+      summary: `no configuration with a vrrp_instance was found in ${session.words.join(', ')}`,
+      notes: skipped.slice(0, 10).map(({ path, reason }) => ({ text: `${path}: ${reason}` })),
+      help: 'give a directory with HOST/etc/keepalived/keepalived.conf or HOST.conf for each host',
+    });
+  const writeCommand = createCommandWriter(argumentsOf([], options, cwd));
+  const clusters: SurveyedCluster[] = [];
+  for (const group of groups) {
+    const members = group.hosts.map(({ file }) => file);
+    const translation = group.status === 'ambiguous' ? undefined : await translateHosts(members, session);
+    clusters.push(describeGroup(group, translation && { ...translation, command: writeCommand(members) }));
+  }
+  return printed(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
+}
+
+async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
+  const given = await givenInput({ ...session, words: [toArgument(file)] });
+  if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
+  // As in the translation of its cluster, absolute includes of HOST/keepalived.conf are looked up in that directory.
+  const nodes = given.input.nodes.map((node) =>
+    node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
+  );
+  return readHost(file, { ...given.input, nodes });
+}
+
+/** Translates the hosts as the command in their row would. */
+async function translateHosts(
+  hosts: readonly HostFile[],
+  session: Session,
+): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
+  const words = hosts.map(toArgument);
+  const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
+  // Without this, each translation would search the directory of all hosts for a misspelt kp2pcm.yaml.
+  const hasCompanion = statusOf(join(root, companionName)) !== undefined;
+  const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
+  const translated = await translateFiles({ ...session, words, options });
+  return 'exitCode' in translated ? { diagnostics: translated.diagnostics ?? [] } : translated;
+}

@@ -1,0 +1,108 @@
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
+import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-address.ts';
+
+type Host = Pick<NodeConfiguration, 'instances'>;
+
+/**
+ * Finds the hosts that belong together. Hosts that share a VIP are one group. A host that shares none, for example because
+ * of a typing error, joins the group with which it would exchange adverts, if there is only one such group.
+ *
+ * @returns the groups in the order of their first hosts, without hosts that have no vrrp_instance
+ */
+export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
+  const active = hosts.filter(({ instances }) => instances.length > 0);
+  const sets = new DisjointSets<T>();
+  for (const sharing of indexHosts(active, listVipKeys).values()) sets.merge(sharing);
+  const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
+  for (const electing of indexHosts(active, listElectionKeys).values()) {
+    // Two established groups stay apart: many unrelated clusters use the same virtual_router_id.
+    const established = new Set(
+      electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
+    );
+    if (established.size > 1) continue;
+    sets.merge(electing);
+    if (established.size === 1) for (const host of electing) hasPartner.add(host);
+  }
+  return sets.partition(active);
+}
+
+/**
+ * Returns a function that tells whether two nodes are in different clusters. That is certain only if each of them has a
+ * partner of its own. A node without a partner may be a member with a wrong VIP.
+ */
+export function createSeparationTest(
+  configurations: readonly NodeConfiguration[],
+): (one: string, other: string) => boolean {
+  const groups = groupHosts(configurations).filter((group) => group.length > 1);
+  const groupOf = new Map(groups.flatMap((group) => group.map(({ node }) => [node, group] as const)));
+  return (one, other) => groupOf.has(one) && groupOf.has(other) && groupOf.get(one) !== groupOf.get(other);
+}
+
+/** Returns the VIPs of an instance that identify a cluster. Every network has its own link-local and loopback addresses. */
+export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
+  const isLoopback = ({ family, value }: IpAddress): boolean => family === 'ipv4' && value >> 24n === 127n;
+  return addresses
+    .map(({ address }) => address)
+    .filter((address) => address.value !== 0n && !isLinkLocal(address) && !isLoopback(address));
+}
+
+/** Returns a text that is equal on all members of a unicast instance, or undefined if the members are not all known. */
+export function identifyUnicastMembers({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
+  if (!sourceAddress.value || unicastPeers.length === 0) return undefined;
+  const members = [sourceAddress.value, ...unicastPeers.map(({ address }) => address)];
+  return [...new Set(members.map(addressKey))].sort().join(' ');
+}
+
+function listVipKeys(instance: VrrpInstance): string[] {
+  return listIdentifyingVips(instance).map(addressKey);
+}
+
+/** Instances with an equal key probably take part in the same election. */
+function listElectionKeys(instance: VrrpInstance): string[] {
+  const election = `${instance.family} ${instance.virtualRouterId.value}`;
+  const members = identifyUnicastMembers(instance);
+  // Many VIPs have no prefix length, so the network is assumed to have the usual size.
+  const networks = listIdentifyingVips(instance).map(
+    ({ family, value }) => value >> (family === 'ipv4' ? 8n : 64n),
+  );
+  return [
+    ...(members === undefined ? [] : [`unicast ${members}`]),
+    ...networks.map((network) => `${election} network ${network}`),
+    ...(networks.length === 0 ? [`${election} name ${instance.name}`] : []),
+  ];
+}
+
+function indexHosts<T extends Host>(
+  hosts: readonly T[],
+  listKeys: (instance: VrrpInstance) => readonly string[],
+): Map<string, T[]> {
+  const entries = hosts.flatMap((host) => host.instances.flatMap(listKeys).map((key) => ({ key, host })));
+  const grouped = groupedBy(entries, ({ key }) => key);
+  return new Map([...grouped].map(([key, found]) => [key, found.map(({ host }) => host)]));
+}
+
+/** Union-find. An item that was never merged is a set of its own. */
+class DisjointSets<T> {
+  private readonly parents = new Map<T, T>();
+
+  find(item: T): T {
+    const path: T[] = [];
+    let root = item;
+    for (let parent = this.parents.get(root); parent !== undefined; parent = this.parents.get(root)) {
+      path.push(root);
+      root = parent;
+    }
+    for (const member of path) this.parents.set(member, root);
+    return root;
+  }
+
+  merge(items: readonly T[]): void {
+    const [first, ...others] = new Set(items.map((item) => this.find(item)));
+    if (first !== undefined) for (const root of others) this.parents.set(root, first);
+  }
+
+  partition(items: readonly T[]): T[][] {
+    return [...groupedBy(items, (item) => this.find(item)).values()];
+  }
+}

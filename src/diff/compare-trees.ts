@@ -1,0 +1,88 @@
+import { listOf } from '../emit/report-instances.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+import { visibleLine } from '../shell/quote-text.ts';
+import { type Compared, compareBundles, identifyCluster } from './compare-bundles.ts';
+import type { Comparison } from './render.ts';
+
+/** An output directory in an old and a new tree. A side is absent if that tree does not have the directory. */
+export interface DirectoryPair {
+  /** The path below the top of the trees. */
+  readonly directory: string;
+  readonly before?: Compared | undefined;
+  /** The files as they are stored in the new tree. */
+  readonly after?: Compared | undefined;
+  /** The files that kp2pcm would write now, if they differ from the stored ones, and why they differ. */
+  readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
+  /** Why the directory of the new tree cannot be regenerated. */
+  readonly problem?: string;
+}
+
+export interface ClusterComparison extends Comparison {
+  readonly directory: string;
+  readonly kind: 'added' | 'removed' | 'changed';
+  /** The state of the directory in the new tree. Absent if the directory was removed. */
+  readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
+}
+
+export interface TreeComparison {
+  /** The clusters that have a difference, or whose directory is not up to date. */
+  readonly clusters: readonly ClusterComparison[];
+  readonly unchanged: readonly string[];
+}
+
+/** Compares one directory of two trees. Returns undefined if the directory is unchanged and up to date. */
+export function compareDirectory(pair: DirectoryPair): ClusterComparison | undefined {
+  const { directory, before, after: stored, regenerated, problem } = pair;
+  if (!stored) {
+    const summary = ['The output directory was removed. This changes nothing on a running cluster.'];
+    return { directory, kind: 'removed', ...describeOneSide(before, summary) };
+  }
+  const after = regenerated ? { ...regenerated.files, edited: stored.edited ?? [] } : stored;
+  const state = problem !== undefined ? 'cannot-regenerate' : regenerated ? 'out-of-date' : 'up-to-date';
+  const comparison = before
+    ? compareBundles(before, after)
+    : describeOneSide(after, describeNewCluster(after));
+  const { artefacts, changes = [] } = comparison;
+  if (before && state === 'up-to-date' && artefacts.length + changes.length === 0) return undefined;
+  const notices = listNotices(pair).map(visibleLine);
+  return { directory, kind: before ? 'changed' : 'added', state, ...comparison, notices };
+}
+
+function listNotices({ regenerated, problem }: DirectoryPair): string[] {
+  if (problem !== undefined)
+    return [
+      `The output directory cannot be regenerated, so the effect of its configuration is not known: ${problem}.`,
+    ];
+  if (!regenerated) return [];
+  return [
+    `The output directory is out of date${regenerated.reasons.length > 0 ? `: ${regenerated.reasons.join('; ')}` : ''}.`,
+    'Run kp2pcm regenerate and commit the result. This comparison shows the effect after the regeneration.',
+  ];
+}
+
+function describeOneSide(side: Compared | undefined, summary: readonly string[]): Comparison {
+  return {
+    ...(side?.plan && { cluster: identifyCluster(side.plan) }),
+    summary: summary.map(visibleLine),
+    commands: [],
+    artefacts: [],
+    ...(side?.edited?.length && { edited: side.edited }),
+  };
+}
+
+function describeNewCluster({ plan }: Compared): string[] {
+  const first = 'The output directory is new. Read its MIGRATION.md.';
+  return plan ? [first, ...describePlan(plan)] : [first];
+}
+
+function describePlan(plan: Plan): string[] {
+  const vips = [...new Set(contentsOf(plan).addresses.map(({ address }) => address))];
+  const faults = (plan.faults ?? []).map(({ summary }) => `Wrong today: ${summary}.`);
+  const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
+  return [
+    ...(vips.length > 0 ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${listOf(vips)}.`] : []),
+    ...faults,
+    ...(steps.length > 0 ? [`Manual steps: ${steps.join('; ')}.`] : []),
+  ];
+}

@@ -1,0 +1,82 @@
+import type { Colours } from '../diagnostics/render-human.ts';
+import { visibleLine } from '../shell/quote-text.ts';
+import { commentCharacters, linesThatFit, quoteForComment } from './comment-text.ts';
+import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
+import { describeCluster, type RenderWishes, renderMarkdownBody, renderText } from './render.ts';
+
+/** The first line of the comment. A CI job finds its earlier comment by this line, which the page does not show. */
+const commentMarker = '<!-- kp2pcm -->';
+const tableCharacters = 20_000;
+/** A section with less room would show little more than its heading. */
+const leastSectionCharacters = 1000;
+
+/** Renders the comparison of two trees for a terminal or a log. */
+export function renderTreesAsText(trees: TreeComparison, wishes: RenderWishes, colours: Colours): string {
+  const sections = trees.clusters.map(
+    (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, wishes, colours)}`,
+  );
+  return [`${summarizeTrees(trees)}\n`, ...sections].join('\n');
+}
+
+/** Renders the comparison of two trees as one comment: a summary, a table, and a section for each changed cluster. */
+export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderWishes): string {
+  const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeTrees(trees)}\n`;
+  const parts = [head, ...(trees.clusters.length > 1 ? [renderTable(trees.clusters)] : [])];
+  let room = commentCharacters - parts.join('\n').length;
+  const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
+  for (const [index, cluster] of shown.entries()) {
+    const heading = `#### ${quoteForComment(visibleLine(titleOf(cluster)).slice(0, 300))}\n\n`;
+    // A section may use the room that the sections before it have left.
+    const share = room / (shown.length - index) - heading.length;
+    const section = heading + renderMarkdownBody(cluster, wishes, share);
+    parts.push(section);
+    room -= section.length + 1;
+  }
+  const omitted = trees.clusters.length - shown.length;
+  if (omitted > 0)
+    parts.push(`${omitted} more do not fit into a comment; see \`kp2pcm diff --recursive\`.\n`);
+  return parts.join('\n');
+}
+
+function titleOf({ cluster, directory }: ClusterComparison): string {
+  return cluster ? `Cluster ${describeCluster(cluster)} in ${directory}` : `Directory ${directory}`;
+}
+
+function summarizeTrees({ clusters, unchanged }: TreeComparison): string {
+  const total = clusters.length + unchanged.length;
+  const ofAll = `${total} cluster${total === 1 ? '' : 's'}`;
+  if (clusters.length === 0) return `No difference in ${ofAll}.`;
+  const outdated = clusters.filter(({ state }) => state !== undefined && state !== 'up-to-date').length;
+  const directories = outdated === 1 ? 'output directory is' : 'output directories are';
+  const warning = outdated > 0 ? ` ${outdated} ${directories} not up to date.` : '';
+  return `${clusters.length} of ${ofAll} ${clusters.length === 1 ? 'has' : 'have'} changes.${warning}`;
+}
+
+function renderTable(clusters: readonly ClusterComparison[]): string {
+  const rows = clusters.map((comparison) => {
+    const cells = [
+      comparison.cluster?.name ?? '',
+      comparison.directory,
+      listChangedAreas(comparison).join(', '),
+    ];
+    return `| ${cells.map((cell) => quoteForComment(visibleLine(cell))).join(' | ')} |`;
+  });
+  const shown = linesThatFit(rows, tableCharacters);
+  const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | |`] : [];
+  return `${['| Cluster | Directory | What changes |', '|---|---|---|', ...shown, ...more].join('\n')}\n`;
+}
+
+function listChangedAreas(comparison: ClusterComparison): string[] {
+  const { kind, state, changes = [], code = [], edited = [], artefacts } = comparison;
+  const areas = [
+    ...(kind === 'added' ? ['new'] : kind === 'removed' ? ['removed'] : []),
+    ...(changes.length > 0 ? ['the plan'] : []),
+    ...(code.length > 0 ? ['script code or version of kp2pcm'] : []),
+    ...(edited.length > 0 ? ['edited files'] : []),
+  ];
+  return [
+    ...(areas.length === 0 && artefacts.length > 0 ? ['only texts'] : areas),
+    ...(state === 'out-of-date' ? ['not regenerated'] : []),
+    ...(state === 'cannot-regenerate' ? ['cannot be regenerated'] : []),
+  ];
+}

@@ -1,0 +1,94 @@
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { identifyUnicastMembers, listIdentifyingVips } from '../cluster/host-groups.ts';
+import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
+import { addressKey } from '../keepalived/words/ip-address.ts';
+
+type Host = Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'>;
+
+/** A host with the instance in which it has a certain VIP. */
+interface Holder {
+  readonly host: Host;
+  readonly instance: VrrpInstance;
+}
+
+/** The most nodes that the distributions support in one Corosync cluster. */
+const mostNodes = 32;
+
+/** Settings that are equal on all nodes of a healthy cluster. Keepalived compares only eight bytes of a password. */
+const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
+  virtual_router_id: ({ instance }) => `${instance.virtualRouterId.value}`,
+  'unicast peers': ({ instance }) => identifyUnicastMembers(instance) ?? `${instance.unicastPeers.length}`,
+  passwords: ({ host }) => [...new Set(host.secrets.map((secret) => secret.slice(0, 8)))].sort().join('\n'),
+};
+
+/**
+ * Explains why hosts that share VIPs may be more than one cluster. Separate networks can use the same private VIP, and no
+ * keepalived.conf says on which network its host is.
+ *
+ * @returns the reason as a sentence, or undefined if the hosts look like one cluster
+ */
+export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
+  const entries = hosts.flatMap((host) =>
+    host.instances.flatMap((instance) =>
+      listIdentifyingVips(instance).map((vip) => ({ host, instance, vip })),
+    ),
+  );
+  for (const listed of groupedBy(entries, ({ vip }) => addressKey(vip)).values()) {
+    const holders = [...new Map(listed.map((holder) => [holder.host, holder])).values()];
+    const signs = listSignsOfSeveralClusters(holders);
+    if (signs.length > 0)
+      return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They can be one misconfigured cluster, or clusters on separate networks.`;
+  }
+  const repeated = [...groupedBy(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
+  if (repeated)
+    return `${repeated[1].length} files are for a host named ${repeated[0]}, and share their VIPs with these hosts.`;
+  return hosts.length > mostNodes
+    ? `${hosts.length} hosts share their VIPs, and a Pacemaker cluster has at most ${mostNodes} nodes.`
+    : undefined;
+}
+
+/** One odd host is a mistake in one cluster, which the translation reports. A second cluster needs at least two hosts. */
+function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
+  if (holders.length < 4) return [];
+  const countSharedValues = (readValue: (holder: Holder) => unknown): number =>
+    [...groupedBy(holders, readValue).values()].filter((alike) => alike.length > 1).length;
+  const differing = Object.entries(sharedSettings).flatMap(([name, read]) =>
+    countSharedValues(read) > 1 ? name : [],
+  );
+  const masters = holders.filter(({ instance }) => instance.state.value === 'MASTER').length;
+  const priorities = holders.map(({ instance }) => instance.priority.value);
+  const highest = priorities.reduce((one, other) => Math.max(one, other));
+  const leaders = priorities.filter((priority) => priority === highest).length;
+  // A host without a source address counts as a value of its own.
+  const repeatedSources = countSharedValues(
+    ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
+  );
+  const hasSeveral = (count: number): boolean => count > 1 && count < holders.length;
+  return [
+    ...(differing.length > 0 ? [`they differ in ${differing.join(' and ')}`] : []),
+    ...(repeatedSources > 1 ? [`${repeatedSources} source addresses are each used by several of them`] : []),
+    ...(hasSeveral(masters) ? [`${masters} of them have state MASTER`] : []),
+    ...(hasSeveral(leaders) ? [`${leaders} of them have the highest priority`] : []),
+  ];
+}
+
+/**
+ * Splits ambiguous hosts by their VIPs and by the settings that the nodes of a cluster share.
+ *
+ * @returns the probable clusters, or undefined unless each of them is an unambiguous group of at least two hosts
+ */
+export function splitBySettings<T extends Host>(hosts: readonly T[]): T[][] | undefined {
+  const describeHost = (host: T): string =>
+    host.instances
+      .map((instance) => [
+        listIdentifyingVips(instance).map(addressKey).sort(),
+        Object.values(sharedSettings).map((read) => read({ host, instance })),
+      ])
+      .map((settings) => JSON.stringify(settings))
+      .sort()
+      .join();
+  const groups = [...groupedBy(hosts, describeHost).values()];
+  return groups.every((group) => group.length > 1 && explainAmbiguity(group) === undefined)
+    ? groups
+    : undefined;
+}

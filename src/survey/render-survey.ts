@@ -1,0 +1,113 @@
+import { quoteForComment } from '../diff/comment-text.ts';
+import { literal } from '../emit/render.ts';
+import { listOf } from '../emit/report-instances.ts';
+import { visibleJson, visibleLine } from '../shell/quote-text.ts';
+import type { Survey, SurveyedCluster } from './survey.ts';
+
+export function renderSurvey(survey: Survey, format: string | undefined): string {
+  if (format === 'json') return visibleJson(survey);
+  return format === 'markdown' ? renderAsMarkdown(survey) : renderAsText(survey);
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+function summarize({ clusters, skipped }: Survey): string {
+  const withStatus = (wanted: SurveyedCluster['status']) =>
+    clusters.filter(({ status }) => status === wanted);
+  const countHosts = (some: readonly SurveyedCluster[]): number => some.flatMap(({ nodes }) => nodes).length;
+  const others = [
+    [withStatus('probable').length, 'probable cluster', ''],
+    [countHosts(withStatus('ambiguous')), 'host', ' that cannot be told apart'],
+    [withStatus('no-partner').length, 'host', ' without a partner'],
+    [skipped.length, 'skipped host', ''],
+  ] as const;
+  const parts = [
+    count(withStatus('found').length, 'cluster'),
+    ...others.flatMap(([number, noun, rest]) => (number > 0 ? count(number, noun) + rest : [])),
+  ];
+  return `${count(countHosts(clusters) + skipped.length, 'host')}: ${parts.join(', ')}.`;
+}
+
+function labelCluster({ name, status }: SurveyedCluster): string {
+  return status === 'found' ? name : `${name} (${status.replace('-', ' ')})`;
+}
+
+/** Returns the remarks about the cluster as a whole: why it is not certain, and why it cannot be translated. */
+function listRemarks({ note, errors }: SurveyedCluster): string[] {
+  return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
+}
+
+/** A terminal has room only for counts, so the details follow below the table. */
+function renderAsText(survey: Survey): string {
+  const abbreviate = (items: readonly string[]): string =>
+    items.length > 3 ? `${items.slice(0, 2).join(' ')} and ${items.length - 2} more` : items.join(' ') || '-';
+  const rows = survey.clusters.map((cluster) => [
+    labelCluster(cluster),
+    abbreviate(cluster.nodes.map(({ name }) => name)),
+    abbreviate(cluster.vips),
+    `${cluster.wrongToday?.length ?? '?'}`,
+    `${cluster.manualSteps?.length ?? '?'}`,
+    cluster.agents ? cluster.agents.join(' ') || 'none' : '?',
+  ]);
+  const heads = ['CLUSTER', 'NODES', 'VIPS', 'WRONG TODAY', 'MANUAL STEPS', 'KP2PCM AGENTS'];
+  const skipped = survey.skipped.map(({ name, path, reason }) => `  ${name} (${path}): ${reason}`);
+  const blocks = [
+    [summarize(survey)],
+    rows.length > 0 ? alignColumns([heads, ...rows]) : [],
+    ...survey.clusters.map(listDetails),
+    skipped.length > 0 ? ['Skipped hosts:', ...skipped] : [],
+  ];
+  return blocks
+    .flatMap((lines) => (lines.length > 0 ? `${lines.map(visibleLine).join('\n')}\n` : []))
+    .join('\n');
+}
+
+function listDetails(cluster: SurveyedCluster): string[] {
+  const { wrongToday = [], manualSteps = [], command, nodes } = cluster;
+  const lines = [
+    ...listRemarks(cluster),
+    ...wrongToday.map((fault) => `Wrong today: ${fault}`),
+    ...manualSteps.map((step) => `Manual step: ${step}`),
+    command ?? `Files: ${nodes.map(({ path }) => path).join(' ')}`,
+  ];
+  return [`${labelCluster(cluster)}:`, ...lines.map((line) => `  ${line}`)];
+}
+
+function alignColumns(rows: readonly (readonly string[])[]): string[] {
+  const widths = (rows[0] ?? []).map((_, column) =>
+    rows.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0),
+  );
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+function renderAsMarkdown(survey: Survey): string {
+  const quote = (text: string): string => quoteForComment(visibleLine(text));
+  const toCell = (lines: readonly string[] | undefined): string =>
+    lines ? lines.map(quote).join('<br>') || 'none' : '?';
+  const rows = survey.clusters.map((cluster) => [
+    toCell([labelCluster(cluster), ...listRemarks(cluster)]),
+    toCell(cluster.nodes.map(({ name }) => name)),
+    quote(listOf(cluster.vips)) || 'none',
+    toCell(cluster.wrongToday),
+    toCell(cluster.manualSteps),
+    toCell(cluster.agents),
+    cluster.command === undefined ? 'none' : `<code>${literal(visibleLine(cluster.command))}</code>`,
+  ]);
+  const heads = ['Cluster', 'Nodes', 'VIPs', 'Wrong today', 'Manual steps', 'kp2pcm agents', 'Command'];
+  const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);
+  const skipped = survey.skipped.map(
+    ({ name, path, reason }) => `- ${quote(`${name} (${path}): ${reason}`)}\n`,
+  );
+  return [
+    `${summarize(survey)}\n`,
+    ...(rows.length > 0 ? [table.join('')] : []),
+    ...(skipped.length > 0 ? ['Skipped hosts:\n', skipped.join('')] : []),
+  ].join('\n');
+}

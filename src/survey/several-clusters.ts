@@ -1,0 +1,41 @@
+import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { groupHosts } from '../cluster/host-groups.ts';
+import { useFindings } from '../diagnostics/catalogue.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import type { NodeInput } from '../translation.ts';
+import { createCommandWriter } from './translation-command.ts';
+
+/** Warns if the nodes of a translation look like several clusters, and gives the command for each of them. */
+export function reportSeveralClusters(
+  nodes: readonly NodeInput[],
+  configurations: readonly NodeConfiguration[],
+): Diagnostic[] {
+  const groups = groupHosts(configurations);
+  if (groups.length < 2) return [];
+  const paths = new Map(nodes.map(({ name, path, givenAs = path }) => [name, givenAs]));
+  const writeCommand = createCommandWriter([]);
+  const commands = groups.map((group) =>
+    writeCommand(group.map(({ node, file }) => ({ name: node, path: paths.get(node) ?? file }))),
+  );
+  return [
+    report(useFindings.severalClusters, {
+      summary: `these ${groups.flat().length} hosts look like ${groups.length} separate clusters, which share no VIP`,
+      detail:
+        'kp2pcm makes one Pacemaker cluster of all given hosts, with one quorum. These commands translate the clusters separately:',
+      notes: commands.map((text) => ({ text })),
+      help: 'run these commands with your options; kp2pcm survey gives an overview of many hosts',
+    }),
+  ];
+}
+
+/** Moves that warning to the front, because most other messages are only its consequence. */
+export function putSeveralClustersFirst(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  return [
+    ...diagnostics.filter(isAboutSeveralClusters),
+    ...diagnostics.filter((said) => !isAboutSeveralClusters(said)),
+  ];
+}
+
+export function isAboutSeveralClusters({ code }: Diagnostic): boolean {
+  return code === useFindings.severalClusters.code;
+}

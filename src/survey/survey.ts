@@ -1,0 +1,121 @@
+import { hasErrors } from '../../grammar/source/diagnostic.ts';
+import { groupHosts } from '../cluster/host-groups.ts';
+import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
+import { addressKey } from '../keepalived/words/ip-address.ts';
+import { nameAfterNodes } from '../plan/cluster-name.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
+import { readNodes } from '../read-nodes.ts';
+import type { TranslateInput, Translation } from '../translation.ts';
+import { explainAmbiguity, splitBySettings } from './ambiguous-hosts.ts';
+import type { HostFile } from './translation-command.ts';
+
+export interface SurveyedHost extends Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'> {
+  readonly file: HostFile;
+}
+
+export interface SkippedHost extends HostFile {
+  readonly reason: string;
+}
+
+/** Hosts that belong together. */
+export interface HostGroup {
+  /** `probable`: other hosts have the same VIP, but other settings. `ambiguous`: the hosts cannot be told apart. */
+  readonly status: 'found' | 'probable' | 'ambiguous' | 'no-partner';
+  /** Explains every status except `found`. */
+  readonly note?: string;
+  readonly hosts: readonly SurveyedHost[];
+}
+
+export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
+  readonly name: string;
+  readonly nodes: readonly HostFile[];
+  readonly vips: readonly string[];
+  /** Why the cluster cannot be translated. */
+  readonly errors: readonly string[];
+  /** These three are absent if the cluster was not translated. */
+  readonly wrongToday?: readonly string[];
+  readonly manualSteps?: readonly string[];
+  readonly agents?: readonly string[];
+  /** Absent if the hosts are ambiguous. */
+  readonly command?: string;
+}
+
+export interface Survey {
+  readonly format: 'kp2pcm.survey/1';
+  readonly clusters: readonly SurveyedCluster[];
+  readonly skipped: readonly SkippedHost[];
+}
+
+/** Reads the configuration of one host, or says why the host is in no cluster. */
+export function readHost(file: HostFile, input: TranslateInput): SurveyedHost | SkippedHost {
+  const { configurations, unread } = readNodes(input);
+  const [configuration] = configurations;
+  if (!configuration || hasErrors(unread))
+    return {
+      ...file,
+      reason: unread.find(({ severity }) => severity === 'error')?.summary ?? 'it cannot be read',
+    };
+  const { instances, secrets, lacksFiles } = configuration;
+  if (instances.length > 0) return { file, node: file.name, instances, secrets };
+  const hint = lacksFiles ? ', and included files are missing: fetch all of /etc/keepalived' : '';
+  return { ...file, reason: `the configuration has no vrrp_instance${hint}` };
+}
+
+export function findClusters(hosts: readonly SurveyedHost[]): HostGroup[] {
+  return groupHosts(hosts).flatMap((group): HostGroup[] => {
+    if (group.length === 1) {
+      const note = 'No other host has one of its VIPs. Add the file of its partner.';
+      return [{ status: 'no-partner', note, hosts: group }];
+    }
+    const reason = explainAmbiguity(group);
+    if (reason === undefined) return [{ status: 'found', hosts: group }];
+    const note = `${reason} These hosts have the same settings. Check that they are one cluster.`;
+    return (
+      splitBySettings(group)?.map((alike) => ({ status: 'probable', note, hosts: alike })) ?? [
+        { status: 'ambiguous', note: `${reason} Survey the hosts of each network separately.`, hosts: group },
+      ]
+    );
+  });
+}
+
+/** The result of translating a group, and the command that does the same. */
+export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostics'> {
+  readonly command: string;
+}
+
+/**
+ * Returns the row of a group in the survey.
+ *
+ * @param translation absent for ambiguous hosts
+ */
+export function describeGroup(
+  { hosts, ...assessment }: HostGroup,
+  translation?: GroupTranslation,
+): SurveyedCluster {
+  const nodes = hosts.map(({ file }) => file);
+  const vips = hosts.flatMap(({ instances }) => instances.flatMap(({ addresses }) => addresses));
+  const errors = (translation?.diagnostics ?? []).filter(({ severity }) => severity === 'error');
+  return {
+    name: nameAfterNodes(nodes),
+    ...assessment,
+    nodes,
+    vips: [...new Map(vips.map(({ address }) => [addressKey(address), address.text])).values()],
+    errors: errors.map(({ code, summary }) => `${summary} (${code})`),
+    ...(translation?.plan && summarizePlan(translation.plan)),
+    ...(translation && { command: translation.command }),
+  };
+}
+
+function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents'> {
+  const used = contentsOf(plan).primitives.flatMap(({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? []);
+  // The alert agent for mail is not a resource.
+  const alerts = plan.alerts.flatMap(({ path }) =>
+    plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],
+  );
+  return {
+    wrongToday: (plan.faults ?? []).map(({ summary }) => summary),
+    manualSteps: plan.manualSteps.map(({ title }) => title.replace(/\.$/, '')),
+    agents: [...new Set([...used, ...alerts])].sort(),
+  };
+}
