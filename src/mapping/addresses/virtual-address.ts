@@ -19,6 +19,7 @@ import {
   type RuleFate,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { withDefaultParameters } from '../node-parameters.ts';
 import { scoresOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
 import { agentOfAddress, refusedOption } from './address-agent.ts';
@@ -212,7 +213,7 @@ function resourceOf(
 ): Primitive {
   const announced = announcementAttributes(group, moving);
   const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
-  return primitive({
+  const resource = primitive({
     id: moving.id,
     agent,
     attributes: { ...attributes, ...announced },
@@ -222,6 +223,7 @@ function resourceOf(
     ...(sharedNic(moving) === undefined && { attributesOnNodes: nics }),
     origin,
   });
+  return withDefaultParameters(resource);
 }
 
 /** The resource of the plain addresses. */
@@ -432,7 +434,7 @@ function blockFates({ id, source }: MovingGroup): RuleFate[] {
     ...fatesOf(
       [configured.interface.from],
       'exact',
-      'The interface (nic) of the addresses, whose link is monitored.',
+      `The interface (nic) of the addresses${configured.tracksOwnInterface.value ? ', whose link is monitored' : ''}.`,
     ),
   ]);
 }

@@ -15,6 +15,7 @@ import {
 } from '../contribution.ts';
 import { defaultFateOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { withDefaultParameters } from '../node-parameters.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'vmac';
@@ -72,7 +73,7 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
   const isShared = ([, byNode]: (typeof names)[number]) => new Set(Object.values(byNode)).size === 1;
   const common = names.filter(isShared).map(([parameter, byNode]) => [parameter, Object.values(byNode)[0]]);
   const differing = names.filter((candidate) => !isShared(candidate));
-  return primitive({
+  const resource = primitive({
     id,
     agent: 'ocf:kp2pcm:vmac',
     attributes: {
@@ -97,6 +98,7 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
       ),
     ),
   });
+  return withDefaultParameters(resource);
 }
 
 /** The fates of what is kept, and of settings in global_defs for virtual MAC addresses where some are kept. */

@@ -1,0 +1,74 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, inject, it } from 'vitest';
+import { cibXml } from '../../src/emit/cib.ts';
+import { contentsOf } from '../../src/plan/contents.ts';
+import type { Plan, Primitive } from '../../src/plan/plan.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { planNodes } from '../memory-tree.ts';
+import { requireRoot, requireTool } from '../require-tool.ts';
+import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
+import { elementsOf, parseXml } from '../xml.ts';
+
+const ready =
+  ['crm_simulate', 'unshare', 'ip'].every(requireTool) && requireRoot('only root makes network namespaces');
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-probe-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** The parameters that Pacemaker gives to the probe of each resource on a node. */
+function probesOn(plan: Plan, node: string): Map<string | undefined, Record<string, string | undefined>> {
+  const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
+  writeFileSync(file, cibXml(plan));
+  execFileSync('crm_simulate', ['-x', file, '-S', '-u', node, '-G', graph]);
+  const probes = elementsOf(parseXml(readFileSync(graph, 'utf8')), 'action_set')
+    .flatMap((set) => elementsOf(set, 'rsc_op'))
+    .filter(({ attributes }) => attributes['operation_key']?.endsWith('_monitor_0'));
+  return new Map(
+    probes.map((probe) => [
+      elementsOf(probe, 'primitive')[0]?.attributes['id'],
+      elementsOf(probe, 'attributes')[0]?.attributes ?? {},
+    ]),
+  );
+}
+
+/** Runs a probe on a host that has none of the interfaces, and returns its exit status. */
+function runProbe({ id, agent }: Primitive, parameters: Record<string, string | undefined>): number | null {
+  const [, provider, name = ''] = agent.split(':');
+  const program = join(
+    provider === 'kp2pcm' ? inject('agentFolder') : `/usr/lib/ocf/resource.d/${provider}`,
+    name,
+  );
+  const env = {
+    ...Object.fromEntries(Object.entries(parameters).map(([key, value]) => [`OCF_RESKEY_${key}`, value])),
+    ...{ PATH: process.env['PATH'], OCF_ROOT: '/usr/lib/ocf', OCF_RESOURCE_INSTANCE: id, HA_RSCTMP: folder },
+  };
+  return spawnSync('unshare', ['--net', program, 'monitor'], { env }).status;
+}
+
+const notRunning = 7;
+
+describe.skipIf(!ready)('where nodes have different interface names, a node without a rule', () => {
+  it.each<[string, InstanceText, TranslateOptions]>([
+    ['IPaddr2', { addresses: ['192.0.2.1/24'] }, { agents: 'standard' }],
+    ['IPaddr2 with a link-local address', { addresses: ['fe80::1/64'] }, { agents: 'standard' }],
+    ['a list of VIPs', { addresses: ['192.0.2.1/24', '192.0.2.2/24'] }, { agents: 'fast' }],
+    ['a VIP with a peer', { addresses: ['192.0.2.1 peer 192.0.2.9'] }, { agents: 'standard' }],
+    ['a virtual MAC address', { lines: 'use_vmac' }, { agents: 'standard', vmac: 'macvlan' }],
+  ])('finds the resource stopped: %s', (_, instance, options) => {
+    const lb1 = vrrpInstance({ ...instance, interface: 'bond0', priority: 150 });
+    const lb2 = vrrpInstance({ ...instance, interface: 'enp2s0' });
+    const { plan } = planNodes({ lb1, lb2, spare: 'global_defs {\nrouter_id spare\n}\n' }, options);
+    const byRule = contentsOf(plan).primitives.filter(({ attributesOnNodes }) => attributesOnNodes);
+    expect(byRule).toHaveLength(1);
+    const [onSpare, onLb2] = [probesOn(plan, 'spare'), probesOn(plan, 'lb2')];
+    for (const resource of byRule) {
+      const parameters = onSpare.get(resource.id) ?? {};
+      expect(runProbe(resource, parameters)).toBe(notRunning);
+      // A node that has a rule gets its own value, not the default.
+      expect(Object.values(onLb2.get(resource.id) ?? {})).toContain('enp2s0');
+      if (resource.agent.startsWith('ocf:kp2pcm:')) expect(Object.values(parameters)).toContain('bond0');
+    }
+  });
+});
