@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { defaultRelease, isAtLeast } from '../../../grammar/source/release.ts';
-import { configuredIn } from '../../cluster/failover-cluster.ts';
+import { configuredIn, type FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { keepalivedFindings } from '../../keepalived/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
@@ -10,7 +10,14 @@ import {
   walkBound,
 } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
-import { type Contribution, fatesOf, originOf, placesOf, type RuleFate } from '../contribution.ts';
+import {
+  type Contribution,
+  fatesOf,
+  globalLines,
+  originOf,
+  placesOf,
+  type RuleFate,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { partialExample, trackingOf } from '../tracking/tracking.ts';
@@ -27,10 +34,11 @@ export const instance: Rule = {
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
     const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(configuredIn);
+    const listeners = findListeners(cluster);
     return [
       ...groups.map(buildGroup),
       { fates: emptied.flatMap(emptiedFates) },
-      ...empty.map(withoutAddresses),
+      ...empty.map((configured) => withoutAddresses(configured, listeners)),
     ];
   },
 };
@@ -138,7 +146,23 @@ function leftFates({ directive, priority }: VrrpInstance): RuleFate[] {
   ];
 }
 
-function withoutAddresses({ name: own, directive }: VrrpInstance): Contribution {
+/** What global_defs lets Keepalived tell of every instance, apart from FIFOs and mail. */
+function findListeners({ configurations }: FailoverCluster): string[] {
+  const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
+  return Object.entries(listeners).flatMap(([keyword, messages]) =>
+    configurations.some((configuration) => globalLines(configuration, keyword).length > 0) ? messages : [],
+  );
+}
+
+function withoutAddresses(
+  { name: own, directive, smtpAlert }: VrrpInstance,
+  listeners: readonly string[],
+): Contribution {
+  const lost = [...(smtpAlert.value ? ['mail'] : []), ...listeners];
+  const detail =
+    lost.length > 0
+      ? `There is nothing for Pacemaker to run. Keepalived reported its state changes by ${lost.join(' and ')}; the cluster does not.`
+      : 'There is nothing for Pacemaker to run, and nothing happens when its state changes.';
   const nothing = 'The instance has no address, so there is nothing for Pacemaker to run.';
   const idle = 'The instance has no address, so this has no effect.';
   // A block that Keepalived does not know has ended the instance, and its message says so.
@@ -155,7 +179,7 @@ function withoutAddresses({ name: own, directive }: VrrpInstance): Contribution 
       : [
           report(keepalivedFindings.noAddresses, {
             summary: `vrrp_instance ${own} has no address`,
-            detail: 'There is nothing for Pacemaker to run, and nothing happens when its state changes.',
+            detail,
             at: directive.directive.span,
             help: 'if it should have one, add it to virtual_ipaddress',
           }),

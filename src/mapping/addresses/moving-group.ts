@@ -13,7 +13,12 @@ import {
   type MadeInterface,
   virtualInterfacesOf,
 } from '../../keepalived/instances/interfaces.ts';
-import type { NotifyScript, VirtualAddress, VrrpInstance } from '../../keepalived/node-configuration.ts';
+import type {
+  NodeConfiguration,
+  NotifyScript,
+  VirtualAddress,
+  VrrpInstance,
+} from '../../keepalived/node-configuration.ts';
 import { addressKey, isLinkLocal } from '../../keepalived/words/ip-address.ts';
 import type { AddressForm } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
@@ -86,8 +91,9 @@ export function nameGroups(
   ids: ElementIds,
   options: TranslateOptions,
 ): MovingGroup[] {
+  const nodesWithFifo = new Set(cluster.configurations.filter(hasFifo).map(({ node }) => node));
   const holding = cluster.groups.filter(
-    (group) => group.instances.some(({ addresses }) => addresses.length > 0) || acts(group),
+    (group) => group.instances.some(({ addresses }) => addresses.length > 0) || acts(group, nodesWithFifo),
   );
   const named = holding.map((source) => ({ source, id: ids.take(source.name) }));
   const holders = new Map<string, Holder[]>();
@@ -217,15 +223,20 @@ function sharedWith(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'addres
 
 /**
  * Whether something happens on its active node even without an address: for example, a notify script moves an address of the
- * cloud.
+ * cloud. A FIFO in global_defs hears of every instance of its node.
  */
-function acts({ instances, syncGroups }: FailoverGroup): boolean {
+function acts({ instances, syncGroups }: FailoverGroup, nodesWithFifo: ReadonlySet<string>): boolean {
+  if (membersOf({ instances }).some(({ node }) => nodesWithFifo.has(node))) return true;
   const configured = configuredIn({ instances });
   return (
     [...syncGroups.map((group) => group.configured), ...configured].some(({ notifyScripts }) =>
       notifyScripts.some(isRun),
     ) || configured.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0)
   );
+}
+
+export function hasFifo({ globals }: NodeConfiguration): boolean {
+  return globals.notifyFifo.path !== undefined || globals.vrrpNotifyFifo.path !== undefined;
 }
 
 function nodesOf(cluster: FailoverCluster, group: FailoverGroup): string[] {

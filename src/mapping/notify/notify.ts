@@ -4,10 +4,10 @@ import { configuredIn, type FailoverGroup } from '../../cluster/failover-cluster
 import type { Companion } from '../../companion/companion.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import type { PlanFile } from '../../plan/plan.ts';
+import type { ManualStep, PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
 import { cloudCallOf, cloudFindings, cloudReason } from '../addresses/cloud-addresses.ts';
-import { isRun } from '../addresses/moving-group.ts';
+import { hasFifo, isRun, type MovingGroup } from '../addresses/moving-group.ts';
 import {
   type Contribution,
   clonedOn,
@@ -16,6 +16,7 @@ import {
   globalLines,
   ignoringFailures,
   originOf,
+  placesOf,
   primitive,
   type RuleFate,
 } from '../contribution.ts';
@@ -169,6 +170,7 @@ export const notifyFifo: Rule = {
     return [
       ...[...variants.values()].map((variant) => buildFifo(variant, context)),
       { fates: configurations.flatMap(otherFates) },
+      ...context.emptied.map((group) => reportUnwrittenStates(group, context)),
     ];
   },
 };
@@ -176,7 +178,7 @@ export const notifyFifo: Rule = {
 type ConfiguredFifo = ReturnType<typeof configuredFifos>[number];
 
 function configuredFifos(configuration: NodeConfiguration) {
-  return fifosOf(configuration).map(({ path, user, script }) => {
+  return fifosOf(configuration).map(({ path, user, script }, index) => {
     const attributes = {
       path: joinArguments([path]),
       owner: joinArguments(accountWords(user)),
@@ -184,7 +186,16 @@ function configuredFifos(configuration: NodeConfiguration) {
       script_user: joinArguments(accountWords(script?.user)),
     };
     const given = Object.entries(attributes).filter(([, value]) => value !== '');
-    return { attributes: Object.fromEntries(given), path, configuration };
+    const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;
+    const keyword = isCommon ? 'notify_fifo' : 'vrrp_notify_fifo';
+    const lines = globalLines(configuration, keyword, `${keyword}_script`);
+    return {
+      attributes: Object.fromEntries(given),
+      path,
+      hasReader: script !== undefined,
+      lines,
+      configuration,
+    };
   });
 }
 
@@ -192,19 +203,32 @@ function buildFifo(
   variant: readonly [ConfiguredFifo, ...ConfiguredFifo[]],
   { cluster, ids }: RuleContext,
 ): Contribution {
-  const [{ attributes, path }] = variant;
+  const [{ attributes, path, hasReader }] = variant;
   const id = ids.take(`fifo-${path.replace(/^.*\//, '')}`);
-  const lines = variant.flatMap(({ configuration }) => linesOf(configuration));
-  const why = `creates the FIFO ${path} and starts its reader`;
+  const lines = variant.flatMap((fifo) => fifo.lines);
+  const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
   const origin = originOf(fifoRuleName, 'equivalent', why, lines);
   const agent = primitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A peer whose configuration is not known runs it too.
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
   const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
-  const reason = `The agent ${id} creates the FIFO, keeps it open and starts the script; the agents of the instances write the lines.`;
+  const reason = hasReader
+    ? `The agent ${id} creates the FIFO, keeps it open and starts the script; the agents of the instances write the lines.`
+    : `The agent ${id} creates the FIFO and keeps it open; the agents of the instances write the lines. The configuration names no reader, so the cluster starts none.`;
   return {
     ...clonedOn(agent, having, cluster, (node) => `${node} does not configure ${path} like this`),
     fates: fatesOf(lines, 'equivalent', reason),
+    manualSteps: hasReader ? [] : [describeReaderStep(path, lines)],
+  };
+}
+
+function describeReaderStep(path: string, lines: readonly BoundDirective[]): ManualStep {
+  return {
+    title: `Keep the reader of ${path} running`,
+    instruction:
+      'The configuration does not name the program that reads this FIFO, so the cluster does not start it. If its unit starts or stops with keepalived.service (Wants, PartOf, BindsTo), remove that dependency and enable the unit on every node.',
+    when: 'before',
+    from: placesOf(lines),
   };
 }
 
@@ -222,14 +246,36 @@ function otherFates(configuration: NodeConfiguration): RuleFate[] {
     ...globalLines(configuration, ...keywords),
     ...owners.flatMap(({ directive }) => childrenNamed(directive, ...keywords)),
   ];
-  if (fifosOf(configuration).length > 0) {
-    const how = 'The agent of the instance writes such a line within five seconds of the change.';
-    return fatesOf(changes, 'equivalent', how);
-  }
+  const used = new Set(configuredFifos(configuration).flatMap(({ lines }) => lines));
+  const unused = linesOf(configuration).filter((line) => !used.has(line));
   return [
-    ...fatesOf(linesOf(configuration), 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
-    ...fatesOf(changes, 'not-needed', 'There is no FIFO to which changed priorities would be written.'),
+    ...fatesOf(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
+    ...(hasFifo(configuration)
+      ? fatesOf(
+          changes,
+          'equivalent',
+          'The agent of the instance writes such a line within five seconds of the change.',
+        )
+      : fatesOf(changes, 'not-needed', 'There is no FIFO to which changed priorities would be written.')),
   ];
+}
+
+/** A group whose addresses are all in other groups has no agent that could write its state changes. */
+function reportUnwrittenStates({ source, nodes }: MovingGroup, { cluster }: RuleContext): Contribution {
+  const isHeard = cluster.configurations.some(
+    (configuration) => nodes.includes(configuration.node) && hasFifo(configuration),
+  );
+  if (!isHeard) return {};
+  return {
+    diagnostics: [
+      report(pacemakerFindings.notifyByHand, {
+        summary: `the state changes of ${source.name} are no longer written to the FIFO`,
+        detail: `The addresses of ${source.name} are in other groups, so no group in Pacemaker moves with it.`,
+        at: configuredIn(source)[0]?.directive.directive.span,
+        help: 'let the reader of the FIFO act on the instances that keep these addresses',
+      }),
+    ],
+  };
 }
 
 export const processScripts: Rule = {

@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { contentsOf } from '../../src/plan/contents.ts';
+import { planNodes } from '../memory-tree.ts';
+import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
+
+function translate(globals: string, ...instances: InstanceText[]) {
+  const node = (priority: number) =>
+    `global_defs {\n${globals}\n}\n${instances.map((one) => vrrpInstance({ ...one, priority })).join('')}`;
+  return planNodes({ lb1: node(150), lb2: node(100) }, { agents: 'standard' });
+}
+const bare = { id: 2, addresses: [] };
+
+describe.each(['notify_fifo', 'vrrp_notify_fifo'])(
+  '%s hears of an instance without an address',
+  (keyword) => {
+    it.each([
+      ['alone', [bare]],
+      ['beside another instance', [{ id: 1 }, bare]],
+    ])('%s', (_, instances) => {
+      const { plan, diagnostics } = translate(`${keyword} /run/states`, ...instances);
+      const writer = contentsOf(plan).notifiers.find(({ group }) => group === 'VI_2');
+      expect(writer?.agent.attributes['fifo']).toBe('/run/states');
+      expect(diagnostics.map(({ code }) => code)).not.toContain('KP115');
+    });
+  },
+);
+
+it.each([
+  ['enable_traps', 'SNMP traps'],
+  ['enable_dbus', 'D-Bus signals'],
+  ['smtp_alert true', 'mail'],
+])(
+  'with %s nobody is told that nothing happens when an instance without an address changes',
+  (line, lost) => {
+    const { diagnostics } = translate(line, { id: 1 }, bare);
+    expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(`state changes by ${lost};`);
+  },
+);
+
+it('an instance whose addresses are in another group is reported as missing from the FIFO', () => {
+  const { diagnostics } = translate(
+    'notify_fifo /run/states',
+    { id: 1 },
+    { id: 2, addresses: ['192.0.2.1/24'] },
+  );
+  expect(diagnostics.map(({ summary }) => summary)).toContain(
+    'the state changes of VI_2 are no longer written to the FIFO',
+  );
+});
+
+it('the plan claims to start a reader only for the FIFO that names one', () => {
+  const { plan } = translate(
+    'notify_fifo /run/all\nnotify_fifo_script /opt/reader\nvrrp_notify_fifo /run/vrrp',
+    { id: 1 },
+  );
+  const fifos = contentsOf(plan).primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo');
+  expect(fifos.map(({ origin }) => origin.why)).toEqual([
+    'creates the FIFO /run/all and starts its reader',
+    'creates the FIFO /run/vrrp',
+  ]);
+  const outcome = plan.fates.find(({ path }) => path === 'global_defs/vrrp_notify_fifo');
+  expect(outcome?.reason).toContain('the cluster starts none');
+  expect(plan.manualSteps.map(({ title }) => title).filter((title) => title.includes('reader'))).toEqual([
+    'Keep the reader of /run/vrrp running',
+  ]);
+});
+
+it('a script for a FIFO that is not configured is not said to run', () => {
+  const { plan } = translate('notify_fifo /run/all\nvrrp_notify_fifo_script /opt/reader', { id: 1 });
+  expect(plan.fates.find(({ path }) => path.endsWith('_script'))?.fate).toBe('not-needed');
+});
