@@ -39,14 +39,35 @@ export function exampleCall(plan: Plan): string {
   return '';
 }
 
-/** What notify_backup stops would go on where a node gets STOP or FAULT instead, and nothing runs for that. */
+/** The states in which a node has given up the VIPs. Keepalived runs only the script of the state that it enters. */
+const releasingEvents = ['backup', 'fault', 'stop'];
+
+/**
+ * Nodes that undo notify_master in some states but not in all, or not at all although another node does. A service would keep
+ * running in the other states. Nodes that lack the same scripts share an entry.
+ */
 export function reportUnstopped(plan: Plan) {
-  return contentsOf(plan).notifiers.flatMap(({ group, agent }) => {
-    const missing = plan.nodes.flatMap(({ name, file }) => {
-      const runs = (event: string) => file !== undefined && argvOn(name, event, agent).length > 0;
-      return runs('backup') ? ['stop', 'fault'].filter((event) => !runs(event)).map(parameterOf) : [];
+  const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
+  const listOf = (events: readonly string[]) =>
+    events
+      .map(parameterOf)
+      .join(', ')
+      .replace(/, (?=\w+$)/, ' and ');
+  const { notifiers, locations } = contentsOf(plan);
+  return notifiers.flatMap(({ group, agent }) => {
+    const bans = (locations.get(group) ?? []).filter(({ kind }) => kind === 'avoids');
+    const members = nodes.filter((name) => !bans.some(({ node }) => node === name));
+    const runs = (node: string, event: string) => argvOn(node, event, agent).length > 0;
+    const isUndoneSomewhere = members.some((node) => releasingEvents.some((event) => runs(node, event)));
+    const incomplete = members
+      .filter((node) => runs(node, 'backup') || (runs(node, 'master') && isUndoneSomewhere))
+      .map((node) => ({ node, lacks: listOf(releasingEvents.filter((event) => !runs(node, event))) }))
+      .filter(({ lacks }) => lacks !== '');
+    return [...groupedBy(incomplete, ({ lacks }) => lacks)].map(([lacks, alike]) => {
+      const [name = group] = quotedWordsOn(agent.attributes['name'], alike[0].node);
+      const on = alike.length === members.length ? '' : ` on ${alike.map(({ node }) => node).join(', ')}`;
+      return { of: `${name}${on}`, lacks };
     });
-    return missing.length > 0 ? [{ of: group, lacks: [...new Set(missing)].join(' and ') }] : [];
   });
 }
 
