@@ -1,10 +1,11 @@
 import { contentsOf } from '../plan/contents.ts';
 import { linkTimers } from '../plan/failover-time.ts';
-import type { Constraint, Origin, Plan, Primitive } from '../plan/plan.ts';
+import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
 import { ruleInWords, scoreOption } from './cib.ts';
 import { whyLine } from './command-words.ts';
 import { corosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
+import { needsForce } from './forced-property.ts';
 import { targetHead } from './target-head.ts';
 
 const how = [
@@ -28,6 +29,7 @@ export function ansibleVariables(plan: Plan): string {
   const head = targetHead(plan, [
     ...how,
     ...(isIncomplete ? ['NOT COMPLETE: the role has one value for all nodes. See LEFT OUT below.'] : []),
+    ...plan.properties.filter(needsForce).map(explainRefusedProperty),
     `The hosts of the play are the nodes of the cluster: ${names}.`,
   ]);
   const variables = Object.entries(variablesOf(plan))
@@ -36,11 +38,17 @@ export function ansibleVariables(plan: Plan): string {
   return `${head.map((line) => `# ${line}`.trimEnd()).join('\n')}\n---\n${variables.join('\n\n')}\n`;
 }
 
+/** The role runs `pcs property set` without --force, and would fail at such a property. */
+function explainRefusedProperty({ name, value, origin }: Property): string {
+  return `LEFT OUT: the property ${name}, whose value pcs refuses in the role; ${origin.why}. After each run of the role, run on one node: pcs property set --force ${name}=${value}`;
+}
+
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
 
 function variablesOf(plan: Plan): Fields {
   const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const { primitives, groups, clones } = contentsOf(plan);
+  const accepted = properties.filter((property) => !needsForce(property));
   const linkCount = Math.max(1, corosyncLinks(plan.nodes));
   const timers = pairs(linkTimers(cluster.tokenMs, linkCount));
   return {
@@ -50,7 +58,7 @@ function variablesOf(plan: Plan): Fields {
     node_options: nodeOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
     totem: { options: pairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
-    cluster_properties: attributes(Object.fromEntries(properties.map(({ name, value }) => [name, value]))),
+    cluster_properties: attributes(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
     resource_primitives: primitives.map(primitive),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
       explained(origin, {
@@ -124,7 +132,10 @@ function nodeOptions({ nodes }: Plan): Fields[] {
 /** Operations that the plan does not name come from the agent, as with pcs: `copy_operations_from_agent` is the default. */
 function primitive(resource: Primitive): Fields {
   const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
-  // The role has one set of parameters for a resource.
+  // The role has one set of parameters for a resource. The default of one that differs would be wrong on some nodes.
+  const shared = Object.fromEntries(
+    Object.entries(own).filter(([name]) => first?.attributes[name] === undefined),
+  );
   const leftOut = first
     ? `. LEFT OUT, since the role cannot say what differs from node to node: ${Object.keys(first.attributes).join(', ')}`
     : '';
@@ -132,7 +143,7 @@ function primitive(resource: Primitive): Fields {
     '#': `${whyLine(origin)}${leftOut}`,
     id,
     agent,
-    instance_attrs: attributes(own),
+    instance_attrs: attributes(shared),
     meta_attrs: attributes(meta),
     operations: operations.map(({ name, options }) => ({ action: name, attrs: pairs(options) })),
   };

@@ -13,6 +13,7 @@ import { commentXml, quoteXml } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { whyLine } from './command-words.ts';
 import { targetHead } from './target-head.ts';
+import { explainToken } from './target-token.ts';
 
 /** The score of a location constraint, as every form of the configuration calls it: its own, or the value of an attribute. */
 export function scoreOption(constraint: Constraint): Readonly<Record<string, string>> {
@@ -96,7 +97,7 @@ const how = [
 
 /** cib.xml: the configuration that the commands of the plan reach, as one document. */
 export function cibXml(plan: Plan): string {
-  const head = targetHead(plan, how).map((line) => `     ${line}`);
+  const head = targetHead(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
   // Of a node without a state crm_verify takes for granted that it must be fenced, and warns.
   const states = plan.nodes.flatMap(({ name }, index) =>
     element('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),

@@ -13,6 +13,7 @@ import {
 } from './cib.ts';
 import { whyLine } from './command-words.ts';
 import { targetHead } from './target-head.ts';
+import { explainToken } from './target-token.ts';
 
 // Without two hyphens in a row: crmsh makes comments of XML of them.
 const how = [
@@ -47,7 +48,7 @@ export function crmshConfiguration(plan: Plan): string {
     // In its own form the ids of recipients could not be said.
     ...alerts.map((alert) => explained(alert, xmlStatement(alertXml(alert)))),
   ];
-  const head = targetHead(plan, how).map(comment);
+  const head = targetHead(plan, [...how, explainToken(plan)]).map(comment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 

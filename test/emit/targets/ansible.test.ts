@@ -168,8 +168,15 @@ function asTheRoleHasIt(plan: Plan) {
   return {
     name: plan.cluster.name,
     totem: { token: `${plan.cluster.tokenMs}`, token_coefficient: '0' },
-    properties,
-    primitives: of('primitive').map(({ kind: _, origin: __, attributesOnNodes: ___, ...rest }) => rest),
+    // The role cannot set it: ansible-properties.real.test.ts.
+    properties: Object.fromEntries(
+      Object.entries(properties).filter(([name]) => name !== 'transition-delay'),
+    ),
+    primitives: of('primitive').map(({ kind: _, origin: __, attributesOnNodes = [], ...rest }) => {
+      const byNode = attributesOnNodes.flatMap(({ attributes }) => Object.keys(attributes));
+      const shared = Object.entries(rest.attributes).filter(([name]) => !byNode.includes(name));
+      return { ...rest, attributes: Object.fromEntries(shared) };
+    }),
     groups: of('group').map(({ id, members, meta }) => ({ id, members, meta })),
     clones: of('clone').map(({ id, meta }) => ({ id, meta })),
     constraints: plan.constraints.map((constraint) => {

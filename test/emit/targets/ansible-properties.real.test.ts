@@ -1,0 +1,34 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { ansibleVariables } from '../../../src/emit/ansible.ts';
+import { planNodes } from '../../memory-tree.ts';
+import { requireTool } from '../../require-tool.ts';
+import { vrrpPair } from '../../vrrp-instance.ts';
+import { readVariables } from './ansible-variables.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-role-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+interface Variables {
+  readonly ha_cluster_cluster_properties: readonly { attrs: { name: string; value: string }[] }[];
+}
+
+describe.skipIf(!requireTool('pcs'))('the role ha_cluster sets properties without --force', () => {
+  it.each([
+    ['standard', false],
+    ['fast', true],
+  ] as const)('and pcs accepts all properties of the %s profile', (agents, hasDelay) => {
+    const text = ansibleVariables(planNodes(vrrpPair(), { agents }).plan);
+    const { ha_cluster_cluster_properties: sets } = readVariables(text) as unknown as Variables;
+    const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
+    expect(settings).toContain('stonith-enabled=false');
+    const words = ['-f', join(folder, `${agents}.xml`), 'property', 'set', ...settings];
+    const { status, stderr } = spawnSync('pcs', words, { encoding: 'utf8' });
+    expect({ status, stderr }).toMatchObject({ status: 0 });
+    const head = text.replace(/\n#\s+/g, ' ');
+    expect(head.includes('pcs property set --force transition-delay=100ms')).toBe(hasDelay);
+  });
+});
