@@ -387,11 +387,11 @@ function routerIds({ name, members }: FailoverInstance) {
 
 /** One message for an instance: which addresses a node lacks that another one has. */
 function differingLists(
-  { name, members, addresses }: FailoverInstance,
+  { name, members, addresses, unassignable }: FailoverInstance,
   excluded: boolean,
   release: Release,
 ): Diagnostic | undefined {
-  const differing = addresses.flatMap(({ entries }) => {
+  const differing = [...addresses, ...unassignable].flatMap(({ entries }) => {
     const listed = entries.filter(({ configured }) => configured.excluded === excluded);
     const without = members.filter(({ node }) => !listed.some((entry) => entry.node === node));
     const [first] = listed;

@@ -18,7 +18,7 @@ export function clusterNodes(
   const moving = movingAddresses(instances);
   const isFixed = (address?: IpAddress) => !address || !moving.has(addressKey(address));
   const links = chooseLinks(
-    instances.map((instance) => sourcesOf(names, instance)).filter((row) => row.every(isFixed)),
+    rankLinks(instances, names).filter((row) => row.every(isFixed)),
     names.length,
   );
   const given = inputs.map(({ name, named, path }, index): ClusterNode => {
@@ -82,6 +82,20 @@ export const mostLinks = 8;
 
 /** The addresses of the nodes on one network, in the order of the nodes; undefined where that is not known. */
 type Link = readonly (IpAddress | undefined)[];
+
+/** The possible links in the order of the instances. If there are too many, each interface gets one before any gets a second. */
+function rankLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
+  const candidates = instances
+    .map((instance) => ({
+      row: sourcesOf(nodes, instance),
+      nic: instance.members[0]?.configured.interface.value,
+    }))
+    .filter(({ row }) => row.every((address) => address !== undefined));
+  const rows = candidates.map(({ row }) => row);
+  if (new Set(rows.map(([address]) => address && addressKey(address))).size <= mostLinks) return rows;
+  const firstOfEach = [...groupedBy(candidates, ({ nic }) => nic).values()].map(([{ row }]) => row);
+  return [...firstOfEach, ...rows];
+}
 
 /**
  * The addresses of each node, one for each link. Corosync needs an address of every node on each link. Without a complete link

@@ -45,6 +45,8 @@ export interface FailoverInstance {
   readonly virtualRouterId: number;
   readonly members: readonly Member[];
   readonly addresses: readonly FailoverAddress[];
+  /** Entries such as 0.0.0.0, which are in the adverts but never on an interface. They are no VIPs. */
+  readonly unassignable: readonly FailoverAddress[];
 }
 
 /** One address with the entries of all nodes that have it. */

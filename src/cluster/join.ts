@@ -1,5 +1,6 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
+import { isUnassignable } from '../keepalived/instances/virtual-address.ts';
 import { neverTracked } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
@@ -127,14 +128,19 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
     const [first] = members;
     if (!first) return [];
     const virtualRouterId = first.configured.virtualRouterId.value;
-    return { name: commonName(members), virtualRouterId, members, addresses: joinAddresses(members) };
+    const entries = joinAddresses(members);
+    const addresses = entries.filter((entry) => !isUnassignable(entry.first));
+    const unassignable = entries.filter((entry) => isUnassignable(entry.first));
+    return { name: commonName(members), virtualRouterId, members, addresses, unassignable };
   });
 }
 
 /** Keys under which a partner may be found, the surest first. */
 function lookUpKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
-  const addresses = instance.addresses.map(({ address }) => addressKey(address));
+  const addresses = instance.addresses
+    .filter((entry) => !isUnassignable(entry))
+    .map(({ address }) => addressKey(address));
   return [
     `${election} interface ${instance.interface.value ?? ''} name ${instance.name}`,
     ...addresses.map((key) => `${election} address ${key}`),

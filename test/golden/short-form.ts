@@ -108,7 +108,8 @@ export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undef
           `${check} could be ${agent} ${host}`.trim(),
         ),
         ...plan.manualSteps
-          .filter(({ title }) => title !== 'Decide on fencing')
+          // The messages KP303 and KP224 stand for these steps.
+          .filter(({ title }) => !/^(?:Decide on fencing|Give Corosync a link)/.test(title))
           .map(({ title, when }) => `${when}: ${title}`),
       ],
       fileLines(plan.files),

@@ -7,7 +7,14 @@ import { keepalivedFindings } from '../findings.ts';
 import type { EntryContext } from '../routing/route.ts';
 import { routingNames } from '../routing/routing-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
-import { bitsOf, formatIpv4, type IpAddress, parseIpAddress, readPrefixLength } from '../words/ip-address.ts';
+import {
+  bitsOf,
+  formatIpv4,
+  type IpAddress,
+  isMulticast,
+  parseIpAddress,
+  readPrefixLength,
+} from '../words/ip-address.ts';
 import { type ReadingLog, readLeadingWhole, usedValue } from '../words/reading-log.ts';
 
 export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
@@ -80,6 +87,17 @@ export function preferredLifetime({
 }: Pick<VirtualAddress, 'address' | 'prefixLength' | 'preferredLft'>): string | undefined {
   if (address.family === 'ipv4' || preferredLft === 'forever') return undefined;
   return preferredLft ?? (prefixLength === 128 ? '0' : undefined);
+}
+
+/**
+ * Whether the kernel never puts the address of an entry on an interface. It ignores 0.0.0.0, and refuses ::, ::1 outside lo, and
+ * IPv6 multicast addresses without autojoin. Keepalived still announces such an entry and tracks its link (seen with 2.2.7).
+ */
+export function isUnassignable({ address, device, unusual }: VirtualAddress): boolean {
+  if (address.value === 0n) return true;
+  if (address.family === 'ipv4') return false;
+  if (address.value === 1n) return device !== 'lo';
+  return isMulticast(address, 'any') && !unusual.includes('autojoin');
 }
 
 /** `+` sets all host bits, `-` clears them; a network of one or two addresses has none. */

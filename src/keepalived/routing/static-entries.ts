@@ -1,5 +1,5 @@
 import { keepalivedFindings } from '../findings.ts';
-import { readVirtualAddress, type VirtualAddress } from '../instances/virtual-address.ts';
+import { isUnassignable, readVirtualAddress, type VirtualAddress } from '../instances/virtual-address.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import { type EntryContext, readRoute } from './route.ts';
 import type { Route, RoutingRule } from './routing-configuration.ts';
@@ -14,6 +14,20 @@ interface TrackGroup {
 
 /** What exists on a node while Keepalived runs, whatever its instances do. */
 export type StaticEntries = ReturnType<StaticReader['settle']>;
+
+/** Reads an entry of static_ipaddress, and marks one that the kernel never adds as ignored. */
+function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
+  const found = readVirtualAddress(entry, context);
+  if (!found || !isUnassignable(found)) return found;
+  const reason = `The kernel never puts ${found.address.text} on an interface.`;
+  context.log.say(entry, keepalivedFindings.unassignableAddress, {
+    fate: reason,
+    summary: `no node ever has the static address ${found.address.text}`,
+    detail: `${reason} The translation leaves the entry out.`,
+    help: 'correct the address, or delete the entry',
+  });
+  return found;
+}
 
 /** Gathers the static entries in the order of the text: a track_group must come before the entries that name it. */
 export class StaticReader {
@@ -39,7 +53,7 @@ export class StaticReader {
     const context = { ...this.context, trackGroups };
     const read = <Entry>(readEntry: (entry: BoundDirective, context: EntryContext) => Entry | undefined) =>
       entriesOf({ children: [block] }, keyword).flatMap((entry) => readEntry(entry, context) ?? []);
-    if (keyword === 'static_ipaddress') found.staticAddresses.push(...read(readVirtualAddress));
+    if (keyword === 'static_ipaddress') found.staticAddresses.push(...read(readStaticAddress));
     else if (keyword === 'static_routes') found.staticRoutes.push(...read(readRoute));
     else if (keyword === 'static_rules') found.staticRules.push(...read(readRule));
   }

@@ -1,5 +1,5 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
+import { isUnassignable, preferredLifetime } from '../../keepalived/instances/virtual-address.ts';
 import type { NodeConfiguration, VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { ownProtocol } from '../../keepalived/routing/route.ts';
 import type {
@@ -236,34 +236,36 @@ type StaticCommand = ReturnType<typeof commandsOf>[number];
 /** What follows `ip` for each static entry, with `add` and with `del`, and the same for systemd-networkd, in Keepalived's order. */
 function commandsOf({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
   return [
-    ...staticAddresses.map((entry) => {
-      const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
-      const own = addressWord(address);
-      const which = [
-        // The kernel finds an IPv4 address again by its peer alone.
-        ...(peer ? [own, 'peer', `${addressWord(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
-        ...['dev', device],
-      ];
-      const lifetime = preferredLifetime(entry);
-      const options = ipWords({
-        brd: entry.broadcast,
-        scope: entry.scope,
-        label: entry.label,
-        valid_lft: lifetime && 'forever',
-        preferred_lft: lifetime,
-        nodad: address.family === 'ipv6' && !unusual.includes('-nodad'),
-        noprefixroute: entry.noPrefixRoute,
-        home: unusual.includes('home'),
-        mngtmpaddr: unusual.includes('mngtmpaddr'),
-        autojoin: unusual.includes('autojoin'),
-      });
-      const command = (verb: string) => [familyOption(address.family), 'address', verb, ...which];
-      return {
-        add: [...command('add'), ...options],
-        del: command('del'),
-        networkd: addressSection(entry, device),
-      };
-    }),
+    ...staticAddresses
+      .filter((entry) => !isUnassignable(entry))
+      .map((entry) => {
+        const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
+        const own = addressWord(address);
+        const which = [
+          // The kernel finds an IPv4 address again by its peer alone.
+          ...(peer ? [own, 'peer', `${addressWord(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
+          ...['dev', device],
+        ];
+        const lifetime = preferredLifetime(entry);
+        const options = ipWords({
+          brd: entry.broadcast,
+          scope: entry.scope,
+          label: entry.label,
+          valid_lft: lifetime && 'forever',
+          preferred_lft: lifetime,
+          nodad: address.family === 'ipv6' && !unusual.includes('-nodad'),
+          noprefixroute: entry.noPrefixRoute,
+          home: unusual.includes('home'),
+          mngtmpaddr: unusual.includes('mngtmpaddr'),
+          autojoin: unusual.includes('autojoin'),
+        });
+        const command = (verb: string) => [familyOption(address.family), 'address', verb, ...which];
+        return {
+          add: [...command('add'), ...options],
+          del: command('del'),
+          networkd: addressSection(entry, device),
+        };
+      }),
     ...staticRoutes.map((route) => ({
       add: routeCommand(route, route.placement),
       del: routeCommand(route, 'del'),

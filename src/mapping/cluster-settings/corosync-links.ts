@@ -1,0 +1,99 @@
+import { report } from '../../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { type Member, membersOf } from '../../cluster/failover-cluster.ts';
+import { clusterFindings } from '../../cluster/findings.ts';
+import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
+import { addressKey, bitsOf, type IpAddress, parseIpAddress } from '../../keepalived/words/ip-address.ts';
+import { placesOf } from '../contribution.ts';
+import type { Rule, RuleContext } from '../rule.ts';
+
+export const corosyncLinkPerInterface: Rule = {
+  name: 'corosync-links',
+  sentence:
+    'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise a warning asks for them',
+  apply(context) {
+    const links = listLinks(context);
+    const byNode = groupedBy(
+      context.groups.flatMap(({ source }) => membersOf(source)),
+      ({ node }) => node,
+    );
+    const gap = [...byNode.values()]
+      .map((members) => findGap(members, links))
+      .find((found) => found !== undefined);
+    if (!gap) return {};
+    const { node, used, unlinked, lines } = gap;
+    const summary =
+      links.length === 0
+        ? `VRRP runs on ${used.join(', ')}, but Corosync has only one link`
+        : `VRRP runs on ${used.join(', ')}, but Corosync has no link on ${unlinked.join(', ')}`;
+    const detail = `If only Corosync’s network fails, the nodes lose contact for all VIPs: VIPs on the other networks can become active on two nodes, or move without need. Keepalived left them alone.`;
+    const remedy = `list one fixed address on each of ${used.join(', ')} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
+    return {
+      diagnostics: [
+        report(clusterFindings.interfaceWithoutLink, {
+          summary,
+          detail,
+          at: lines[0]?.directive.span,
+          help: remedy,
+        }),
+      ],
+      manualSteps: [
+        {
+          title: 'Give Corosync a link on each network of VRRP',
+          instruction: `${summary}. ${detail} To prevent this, ${remedy}, and translate again.`,
+          when: 'before',
+          from: placesOf(lines),
+        },
+      ],
+    };
+  },
+};
+
+/** The addresses of all nodes on one link. Host names are left out. */
+type Link = readonly IpAddress[];
+
+/** The links that the files and kp2pcm.yaml give. Without any, Corosync has one link to the names of the nodes. */
+function listLinks({ cluster, options }: RuleContext): Link[] {
+  const configured = new Map(options.companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
+  const byNode = cluster.nodes.map(
+    ({ name, addresses }) => configured.get(name)?.map(({ value }) => value) ?? addresses,
+  );
+  const count = Math.min(...byNode.map(({ length }) => length));
+  return Array.from({ length: count }, (_, link) =>
+    byNode.flatMap((addresses) => parseIpAddress(addresses[link] ?? '') ?? []),
+  );
+}
+
+/** The VRRP interfaces of a node that have no link. Undefined if VRRP uses one interface, or if the links are enough. */
+function findGap(members: readonly [Member, ...Member[]], links: readonly Link[]) {
+  const instances = members
+    .map(({ configured }) => configured)
+    .filter((instance) => instance.interface.value);
+  const byInterface = [...groupedBy(instances, (instance) => instance.interface.value ?? '')];
+  if (byInterface.length < 2) return undefined;
+  const unlinked = byInterface.filter(([, own]) => !links.some((link) => isOnNetwork(link, own)));
+  // The files do not show which interface these links use. Each one is assumed to be on another of the remaining interfaces.
+  const unplaced = links.length === 0 ? 1 : links.filter((link) => !isOnNetwork(link, instances)).length;
+  if (unlinked.length <= unplaced) return undefined;
+  return {
+    node: members[0].node,
+    used: byInterface.map(([name]) => name),
+    unlinked: unlinked.map(([name]) => name),
+    lines: unlinked.flatMap(([, [first]]) => first.interface.from ?? []),
+  };
+}
+
+/** Whether a link has an address that these instances use for adverts, or one in the subnet of a VIP on their interface. */
+function isOnNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
+  const keys = new Set(link.map(addressKey));
+  return instances.some(({ interface: own, sourceAddress, unicastPeers, addresses }) => {
+    const endpoints = [sourceAddress.value ?? [], unicastPeers.map(({ address }) => address)].flat();
+    if (endpoints.some((address) => keys.has(addressKey(address)))) return true;
+    return addresses.some(({ address: vip, prefixLength, device = own.value }) => {
+      const hostBits = BigInt(bitsOf(vip.family) - prefixLength);
+      const isInSubnet = ({ family, value }: IpAddress) =>
+        family === vip.family && value >> hostBits === vip.value >> hostBits;
+      return device === own.value && link.some(isInSubnet);
+    });
+  });
+}

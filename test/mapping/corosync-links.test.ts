@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { companionOf } from '../companion/companion-of.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+
+/** An instance on an interface, in the subnet 10.0.ID.0/24. With `unicast` the files have the addresses of both nodes. */
+type Instance = readonly [nic: string, transport?: 'unicast'];
+
+function translate(instances: readonly Instance[], subnetsInYaml: readonly number[] = []) {
+  const text = (host: number) =>
+    instances
+      .map(([nic, transport], index) => {
+        const subnet = `10.0.${index + 1}`;
+        const lines = transport
+          ? `unicast_src_ip ${subnet}.${host}\nunicast_peer {\n${subnet}.${3 - host}\n}`
+          : '';
+        const addresses = [`${subnet}.100/24`];
+        return vrrpInstance({ id: index + 1, interface: nic, priority: 150 - host, lines, addresses });
+      })
+      .join('');
+  const addressesOf = (host: number) => subnetsInYaml.map((subnet) => `10.0.${subnet}.${host}`);
+  const nodes = { lb1: { addresses: addressesOf(1) }, lb2: { addresses: addressesOf(2) } };
+  const options = subnetsInYaml.length > 0 ? { companion: companionOf(stringify({ nodes })) } : {};
+  const { plan, diagnostics } = planNodes({ lb1: text(1), lb2: text(2) }, options);
+  return { plan, warnings: diagnostics.filter(({ code }) => code === 'KP224').map(({ summary }) => summary) };
+}
+
+it('each interface with known addresses gets a link, and there is no warning', () => {
+  const { plan, warnings } = translate([
+    ['eth0', 'unicast'],
+    ['eth1', 'unicast'],
+  ]);
+  expect([plan.nodes[0]?.addresses, warnings]).toEqual([['10.0.1.1', '10.0.2.1'], []]);
+});
+
+it('an interface gets a link before another one gets its eighth', () => {
+  const onEth0 = Array.from({ length: 8 }, (): Instance => ['eth0', 'unicast']);
+  const { plan, warnings } = translate([...onEth0, ['eth1', 'unicast']]);
+  expect(plan.nodes[0]?.addresses).toContain('10.0.9.1');
+  expect(warnings).toEqual([]);
+});
+
+it.each<[string, readonly Instance[], readonly number[], string]>([
+  ['no address is known', [['eth0'], ['eth1']], [], 'has only one link'],
+  ['only one interface has addresses', [['eth0', 'unicast'], ['eth1']], [], 'has no link on eth1'],
+  ['kp2pcm.yaml covers only one interface', [['eth0'], ['eth1']], [2], 'has no link on eth0'],
+])('a warning and a manual step ask for the missing link if %s', (_, instances, subnets, lack) => {
+  const { plan, warnings } = translate(instances, subnets);
+  expect(warnings).toEqual([`VRRP runs on eth0, eth1, but Corosync ${lack}`]);
+  expect(plan.manualSteps).toContainEqual(
+    expect.objectContaining({
+      when: 'before',
+      instruction: expect.stringContaining('one fixed address on each of eth0, eth1'),
+    }),
+  );
+});
+
+it.each<[string, readonly Instance[], readonly number[]]>([
+  ['VRRP uses one interface', [['eth0'], ['eth0']], []],
+  ['kp2pcm.yaml has an address in each subnet', [['eth0'], ['eth1']], [1, 2]],
+  ['kp2pcm.yaml has two links outside the subnets of the VIPs', [['eth0'], ['eth1']], [8, 9]],
+])('there is no warning if %s', (_, instances, subnets) => {
+  expect(translate(instances, subnets).warnings).toEqual([]);
+});
