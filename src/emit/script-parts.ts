@@ -20,7 +20,10 @@ const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 const usesAgent = (pattern: RegExp) => (plan: Plan) =>
   contentsOf(plan).primitives.some(({ agent }) => pattern.test(agent));
 
-const hasScripts = ({ scripts = [] }: Plan) => scripts.length > 0;
+/** True if Keepalived starts any program, also one that the cluster replaces or drops. */
+const hasScripts = ({ scripts = [], fates }: Plan) =>
+  scripts.length > 0 ||
+  fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
 /** True if Keepalived has notify scripts that the cluster runs, or that a service of the cluster replaces. */
 const hasNotifyScripts = (plan: Plan) =>
@@ -63,7 +66,13 @@ const parts: readonly Part[] = [
     when: (plan) => contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
   },
   { name: 'corosync-restart', in: changing },
-  { name: 'try-scripts', in: ['migrate.sh'], when: (plan) => hasScripts(plan) || hasNotifyScripts(plan) },
+  { name: 'daemons', in: changing, when: hasScripts },
+  { name: 'try-scripts', in: ['migrate.sh'], when: hasScripts },
+  {
+    name: 'watcher',
+    in: checking,
+    when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),
+  },
   { name: 'quiet-start', in: ['rollback.sh'], when: hasNotifyScripts },
   {
     name: 'allow-migrate',

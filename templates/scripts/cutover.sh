@@ -54,8 +54,7 @@ take_over() { # "NODE-WITH-KEEPALIVED..."
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   settle
   if [[ -n $1 ]]; then
-    run on_each "${nodes[*]}" node_release_daemons "$KEEPALIVED_UNIT" ||
-      die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
+    if declare -F release_daemons >/dev/null; then release_daemons; fi
     # Else the next boot brings a second owner.
     run on_each "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_each "${nodes[*]}" node_forbid_restart "$KEEPALIVED_UNIT"
@@ -152,8 +151,6 @@ node_kill_asleep() { # UNIT WHAT-WAS-SEEN KEY...
     node_signal SIGCONT "$1"
     return 1
   fi
-  # A script may have started another daemon just before SIGSTOP.
-  node_release_daemons "$1" resume || true
   node_signal SIGKILL "$1"
   node_wait_for_end "$1"
 }

@@ -10,6 +10,7 @@ import cluster from './cluster.sh?raw';
 import configure from './configure.sh?raw';
 import corosyncRestart from './corosync-restart.sh?raw';
 import cutover from './cutover.sh?raw';
+import daemons from './daemons.sh?raw';
 import failover from './failover.sh?raw';
 import followed from './followed.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
@@ -38,6 +39,7 @@ import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
 import tryScripts from './try-scripts.sh?raw';
 import virtualInterfaces from './virtual-interfaces.sh?raw';
+import watcher from './watcher.sh?raw';
 
 /** A program in Python becomes a function of the scripts. */
 function inPython(name: string, program: string): string {
@@ -58,6 +60,7 @@ export const scriptParts = {
   configure,
   'corosync-restart': corosyncRestart,
   cutover,
+  daemons,
   failover,
   followed,
   'give-back-network': giveBackNetwork,
@@ -86,6 +89,7 @@ export const scriptParts = {
   services,
   'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
+  watcher,
 } as const;
 
 export type PartName = keyof typeof scriptParts;

@@ -43,7 +43,6 @@ node_kill_keepalived() { # UNIT any|asleep
   process=$(systemctl show --property=MainPID "$1")
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
     node_forbid_restart "$1"
-    node_release_daemons "$1" resume || true
     node_signal SIGKILL "$1"
     node_wait_for_end "$1"
   fi
@@ -51,46 +50,8 @@ node_kill_keepalived() { # UNIT any|asleep
   node_restore_arp_ignore
 }
 
-# Prints `KIND PID SECONDS NAME` for each process in the unit's control group that is not Keepalived itself. KIND is
-# `script` for a process that Keepalived has started itself, else `daemon`. Readers of a FIFO are left out, because an
-# agent starts them again.
-node_list_started_processes() { # UNIT
-  local group main pid parent leader session state seconds name kind
-  group=$(systemctl show --property=ControlGroup "$1") main=$(systemctl show --property=MainPID "$1")
-  if [[ $group != *=/* ]]; then return 0; fi
-  { grep -lszP ":\Q${group#*=}\E[/\n]" /proc/[0-9]*/cgroup || true; } | cut -d / -f 3 |
-    { xargs -r ps -o pid=,ppid=,pgid=,sid=,stat=,etimes=,comm= -p || true; } |
-    while read -r pid parent leader session state seconds name; do
-      if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
-      if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
-      kind=daemon
-      # Keepalived also adopts orphans. Each script leads a process group, but no session.
-      if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
-      echo "$kind $pid $seconds $name"
-    done
-}
-
-# Moves the daemons that Keepalived's scripts have started into a scope of their own, where signals to the unit do not
-# reach them. systemd moves them a moment after the call, and refuses the call if one of them has just ended.
-node_release_daemons() { # UNIT [resume]
-  local attempt pids previous=
-  for attempt in {1..30}; do
-    mapfile -t pids < <(node_list_started_processes "$1" | awk '$1 == "daemon" { print $2 }')
-    if ((${#pids[@]} == 0)); then return 0; fi
-    # Checks start short-lived commands all the time. Only a process that was there before counts.
-    if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
-    previous=$(printf '%s\n' "${pids[@]}")
-    busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \
-      StartTransientUnit 'ssa(sv)a(sa(sv))' "kp2pcm-daemons-$$-$attempt.scope" fail 2 \
-      Description s "Daemons started by the scripts of $1" PIDs au "${#pids[@]}" "${pids[@]}" 0 &>/dev/null || true
-    if [[ ${2:-} == resume ]]; then kill -s CONT "${pids[@]}" 2>/dev/null || true; fi
-    sleep 0.05
-  done
-  echo "systemd does not move the processes ${pids[*]} out of $1. Is D-Bus running?" >&2
-  return 1
-}
-
 node_signal() { # SIGNAL UNIT
+  if [[ $1 == SIGKILL ]] && declare -F node_release_daemons >/dev/null; then node_release_daemons "$2" resume || true; fi
   if systemctl is-active --quiet "$2"; then systemctl kill --signal="$1" "$2"; fi
 }
 

@@ -1,0 +1,32 @@
+# The watcher of the fast profile reacts to links and to deleted VIPs. Pacemaker notices its death only at a monitor.
+hooks[more_checks]+=' check_watchers'
+
+check_watchers() {
+  local node
+  for node in "${reachable_nodes[@]}"; do
+    if [[ ${pacemaker["node $node"]:-} != online ]] || ! needs_watcher "$node"; then continue; fi
+    judge "the watcher runs on $node" \
+      "the watcher is dead or hangs on $node, so a lost link moves no VIP: see systemctl status kp2pcm-watcher" \
+      on "$node" node_has_live_watcher
+  done
+}
+
+# The watcher runs only where the agent vip holds a VIP, or where the agent track monitors a link.
+needs_watcher() { # NODE
+  local id
+  for id in "${planned_ids[@]}"; do
+    if [[ " ${pacemaker["runs $id"]:-} " != *" $1 "* ]]; then continue; fi
+    case ${plan["agent $id"]:-}:${parameter_of["$id interface@$1"]:-${parameter_of["$id interface"]:-}} in
+      ocf:kp2pcm:vip:* | ocf:kp2pcm:track:?*) return 0 ;;
+    esac
+  done
+  return 1
+}
+
+# Each second the watcher writes its process ID and the node's uptime into a file.
+node_has_live_watcher() {
+  local pid seen uptime
+  read -r pid seen 2>/dev/null </run/resource-agents/kp2pcm/heartbeat || return 1
+  read -r uptime _ </proc/uptime
+  [[ -e /proc/$pid ]] && ((${uptime%.*} - seen <= 6))
+}
