@@ -91,7 +91,7 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
         return pcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        followingWords(followed).map((words) => pcsCommand(words, followed.origin)),
+        followingWords(followed, plan).map((words) => pcsCommand(words, followed.origin)),
       ),
     ]),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>

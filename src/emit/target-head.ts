@@ -1,4 +1,5 @@
-import type { Followed, Plan } from '../plan/plan.ts';
+import { contentsOf } from '../plan/contents.ts';
+import type { Followed, Plan, PlanBody } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 
@@ -6,16 +7,28 @@ import { wrapText } from './escaped-text.ts';
  * What lets a group follow a resource, as words of pcs, which has a name for the role since 0.10.10. The addresses stay until the
  * demotion is done: a standby has to receive all before it is promoted (pgsqlms refuses otherwise).
  */
-export function followingWords({ id, group, resource }: Followed): string[][] {
-  const order = (name: string, first: string, second: string) => {
-    const actions = [first, resource, 'then', second, group];
-    return ['constraint', 'order', ...actions, 'symmetrical=false', `id=${id}-${name}`];
+export function followingWords({ id, group, resource }: Followed, plan: PlanBody): string[][] {
+  const order = (name: string, first: readonly string[], second: readonly string[]) => {
+    return ['constraint', 'order', ...first, 'then', ...second, 'symmetrical=false', `id=${id}-${name}`];
+  };
+  const demote = ['demote', resource];
+  const stop = ['stop', group];
+  return ['constraint', 'order', ...actions, 'symmetrical=false', `id=${id}-${name}`];
   };
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
-    order('order', 'promote', 'start'),
-    order('order-back', 'demote', 'stop'),
+    order('order', ['promote', resource], ['start', group]),
+    // DRBD cannot be demoted while its disk is mounted.
+    mountsDisk(group, plan) ? order('order-back', stop, demote) : order('order-back', demote, stop),
   ];
+}
+
+function mountsDisk(group: string, plan: PlanBody): boolean {
+  const { primitive } = contentsOf(plan);
+  const members = plan.resources.flatMap((resource) =>
+    resource.kind === 'group' && resource.id === group ? resource.members : [],
+  );
+  return members.some((member) => primitive(member)?.agent === 'ocf:heartbeat:Filesystem');
 }
 
 const width = 100;
@@ -35,7 +48,9 @@ export function targetHead(
   const fencing = properties.find(({ name }) => name === 'stonith-enabled');
   const renamed = 'Pacemaker 3.0.2 and newer call stonith-enabled fencing-enabled, and warn of the old name.';
   const places = secrets.map(({ placeholder, kind, source }) => `${placeholder}: ${kind} ${source}`);
-  const following = (plan.followed ?? []).flatMap(followingWords).map((words) => `pcs ${words.join(' ')}`);
+  const following = (plan.followed ?? [])
+    .flatMap((followed) => followingWords(followed, plan))
+    .map((words) => `pcs ${words.join(' ')}`);
   const paragraphs = [
     `Made by kp2pcm from ${sources.join(', ')}; plan ${planId}.`,
     assumed.length > 0 && `NAMES: ${assumed.join(' and ')} ${areAssumed}. ${naming}`,
