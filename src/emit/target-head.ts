@@ -13,8 +13,6 @@ export function followingWords({ id, group, resource }: Followed, plan: PlanBody
   };
   const demote = ['demote', resource];
   const stop = ['stop', group];
-  return ['constraint', 'order', ...actions, 'symmetrical=false', `id=${id}-${name}`];
-  };
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     order('order', ['promote', resource], ['start', group]),
