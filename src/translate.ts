@@ -16,6 +16,7 @@ import { checksOfStandbys } from './mapping/services/standby-checks.ts';
 import { failoverFaults, faultsOnce } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';
 import { inOrder, readNodes } from './read-nodes.ts';
+import { reportSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
 import { asAnnounced } from './verify/deviations.ts';
 
@@ -29,6 +30,8 @@ export function translate(input: TranslateInput): Translation {
   // A text that was read only in part is used only to find its secrets: other messages about it would be wrong.
   if (hasErrors(unread)) return { diagnostics: inOrder(unread), sources };
   const cluster = join(nodes, configurations);
+  // It comes first, because most other messages are then only its consequence.
+  const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
   const ofTheCluster = [...cluster.diagnostics, ...planned.diagnostics];
@@ -46,7 +49,7 @@ export function translate(input: TranslateInput): Translation {
       ...checksThatMoveNothing(cluster.value, elections, inPacemaker),
       ...checksOfStandbys(elections, inPacemaker),
     ];
-    const diagnosed = faultsOnce(inOrder(all));
+    const diagnosed = [...several, ...faultsOnce(inOrder(all))];
     // What people have accepted is decided.
     const faults = failoverFaults(diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)));
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
@@ -54,7 +57,10 @@ export function translate(input: TranslateInput): Translation {
   }
   // Without a plan, its assumptions and losses are not reported.
   const errors = ofTheCluster.filter(isError);
-  return { diagnostics: inOrder([...diagnostics, ...atCause(errors, diagnostics)]), sources };
+  return {
+    diagnostics: [...several, ...inOrder([...diagnostics, ...atCause(errors, diagnostics)])],
+    sources,
+  };
 }
 
 /** The configuration of each node, without a translation. */
@@ -104,5 +110,9 @@ export function initCompanion(input: TranslateInput): Draft {
   const errors = inOrder([...diagnostics, ...cluster.diagnostics]).filter(isError);
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);
-  return { text: draftCompanion(cluster.value, plan?.cluster), diagnostics: [], sources };
+  return {
+    text: draftCompanion(cluster.value, plan?.cluster),
+    diagnostics: reportSeveralClusters(input.nodes, configurations),
+    sources,
+  };
 }

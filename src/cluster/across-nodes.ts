@@ -16,6 +16,7 @@ import { effectOfSharedSource } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { findHealthyPriorities, type HealthyPriority } from './healthy-priorities.ts';
+import { createSeparationTest } from './host-groups.ts';
 
 export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
 
@@ -324,10 +325,14 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
   const { release } = first;
   const active = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = findHealthyPriorities(cluster);
+  const areSeparate = createSeparationTest(cluster.configurations);
   const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => tracksWithWeight(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    const without = active.map(({ node }) => node).filter((node) => !nodes.has(node));
+    // Nobody expects an instance on the hosts of another cluster.
+    const without = active
+      .map(({ node }) => node)
+      .filter((node) => !nodes.has(node) && [...nodes].some((own) => !areSeparate(own, node)));
     return instances.flatMap((instance) =>
       [
         partOfSyncGroup(name, instance, nodes),

@@ -15,6 +15,7 @@ import type {
   MemberOf,
 } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { createSeparationTest } from './host-groups.ts';
 import { checkAdverts } from './unicast-peers.ts';
 
 /** Joins the nodes' configurations into failover groups, and says where the nodes disagree. */
@@ -112,13 +113,16 @@ type Members = MemberOf<VrrpInstance>[];
  * in the source, which is reported, and Pacemaker cannot hold one address twice.
  */
 function joinInstances(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
+  const areSeparate = createSeparationTest(configurations);
   const drafts = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [place, { node, instances }] of configurations.entries()) {
+    // Unrelated clusters often use the same virtual_router_id.
+    const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = lookUpKeys(instance);
       // Instances of one node are never partners, and there is nothing else to find for the first one.
-      const draft = (place === 0 ? undefined : findDraft(index, node, keys)) ?? [];
+      const draft = (place === 0 ? undefined : findDraft(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
       for (const key of keys) index.set(key, (index.get(key) ?? new Set()).add(draft));
@@ -153,12 +157,12 @@ function lookUpKeys(instance: VrrpInstance): string[] {
 
 function findDraft(
   index: ReadonlyMap<string, ReadonlySet<Members>>,
-  node: string,
+  isExcluded: (node: string) => boolean,
   keys: readonly string[],
 ): Members | undefined {
   for (const key of keys) {
     const found = [...(index.get(key) ?? [])].filter(
-      (members) => !members.some((member) => member.node === node),
+      (members) => !members.some((member) => isExcluded(member.node)),
     );
     // A bare identifier on several segments says nothing about which of them is meant.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];

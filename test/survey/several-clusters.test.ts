@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import type { Plan } from '../../src/plan/plan.ts';
+import { configuration, useWorkplace } from '../cli/cli-run.ts';
+
+const { write, path, kp2pcm } = useWorkplace();
+
+const withVip = (vip: string, priority: number): string => configuration(priority).replace('192.0.2.50', vip);
+// Both pairs have the same instance name and virtual_router_id.
+const hosts = {
+  'hosts/db1.conf': withVip('192.0.2.60', 150),
+  'hosts/db2.conf': withVip('192.0.2.60', 100),
+  'hosts/web1.conf': withVip('192.0.2.50', 160),
+  'hosts/web2.conf': withVip('192.0.2.50', 110),
+};
+const firstMessage = /^warning\[KP470\]: these 4 hosts look like 2 separate clusters/;
+
+test('the first message gives a command for each cluster, and no other message advises to join them', async () => {
+  write(hosts);
+  const { stderr } = await kp2pcm(['-o', 'out', ...Object.keys(hosts)]);
+  expect(stderr).toMatch(firstMessage);
+  expect(stderr).not.toMatch(/KP204|KP209/);
+  const commands = stderr.match(/(?<=kp2pcm )-o migration.*/g) ?? [];
+  expect(commands).toEqual([
+    '-o migration/db1-db2 db1=hosts/db1.conf db2=hosts/db2.conf',
+    '-o migration/web1-web2 web1=hosts/web1.conf web2=hosts/web2.conf',
+  ]);
+  for (const command of commands)
+    expect(await kp2pcm(command.split(' '))).toMatchObject({
+      exitCode: 0,
+      stderr: expect.not.stringContaining('KP470'),
+    });
+});
+
+test('each VIP stays on the hosts that have it today', async () => {
+  write(hosts);
+  await kp2pcm(['-o', 'out', ...Object.keys(hosts)]);
+  const { instances }: Plan = JSON.parse(readFileSync(path('out/plan.json'), 'utf8'));
+  expect(
+    instances.map(
+      ({ addresses, nodes }) => `${addresses.map(({ address }) => address)} ${nodes.map(({ node }) => node)}`,
+    ),
+  ).toEqual(['192.0.2.60 db1,db2', '192.0.2.50 web1,web2']);
+});
+
+test.each<[string, Record<string, string>, string[]]>([
+  ['kp2pcm.yaml is read', { 'hosts/kp2pcm.yaml': '' }, []],
+  ['a further host is refused', { 'hosts/a.conf': '' }, ['hosts/a.conf']],
+])('the message also comes first if %s', async (_what, files, words) => {
+  write({ ...hosts, ...files });
+  expect((await kp2pcm([...words, ...Object.keys(hosts)])).stderr).toMatch(firstMessage);
+});
+
+test.each(['check', 'init'])('kp2pcm %s says it too', async (command) => {
+  write(hosts);
+  expect((await kp2pcm([command, ...Object.keys(hosts)])).stderr).toMatch(firstMessage);
+});
+
+test.each([
+  ['one host of each of two clusters', '198.51.100.1', true],
+  ['a pair with a typing error in one VIP', '192.0.2.5', false],
+])('%s gets the message: %s', async (_what, vip, isWarned) => {
+  write({ 'a.conf': withVip('192.0.2.50', 150), 'b.conf': withVip(vip, 100) });
+  expect((await kp2pcm(['a.conf', 'b.conf'])).stderr.startsWith('warning[KP470]')).toBe(isWarned);
+});
