@@ -110,7 +110,8 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
   const words = ifReadable((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  const parsed = parseArguments(words);
+  // A remembered word is never a command, even if a later release has a command of that name.
+  const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
     return { problem: 'its arguments are not those of a translation' };

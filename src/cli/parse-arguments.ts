@@ -36,6 +36,7 @@ export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPl
   readonly color?: (typeof colorModes)[number];
   readonly format?: string;
   readonly texts?: boolean;
+  readonly recursive?: boolean;
   readonly scenarios?: number;
   readonly seed?: number;
 }
@@ -66,9 +67,6 @@ const output: OptionRows = {
     emittedNamed,
   ],
 };
-
-/** The help only names them: it has to fit on a screen. */
-export const unlisted: ReadonlySet<string> = new Set(['--texts', '--no-companion', '--addresses <form>']);
 
 const reading: OptionRows = {
   '--keepalived <release>': [
@@ -123,6 +121,18 @@ const scenarios: OptionRows = {
 
 const common = { 'Input:': input, 'Cluster:': cluster };
 
+/** The options of a translation that make sense for all clusters of a survey at once. */
+const surveyFlags = ['--keepalived', '--agents', '--fencing', '--manage-services'];
+
+function selectOptions(rows: OptionRows, names: readonly string[]): OptionRows {
+  return Object.fromEntries(
+    Object.entries(rows).filter(([flags]) => names.includes(flags.replace(/ .*/, ''))),
+  );
+}
+
+/** Commands that were added after a release. Before, a call with such a word translated the file of that name. */
+const laterCommands: readonly string[] = ['regenerate', 'survey'];
+
 /** The commands: what each does, its arguments, and its options by their headings in the help. */
 export const commandForms = {
   translate: {
@@ -144,10 +154,32 @@ export const commandForms = {
     options: {
       'Options:': {
         '--format <format>': [`format of the result: ${diffFormats.join(', ')}`, diffFormats],
+        '-r, --recursive': 'compare all output directories in two trees, also outdated ones',
         '--texts': 'also show the differences of the generated files',
         ...messages,
       },
       ...common,
+    },
+  },
+  regenerate: {
+    does: 'write all output directories again, from the files that they remember',
+    takes: { '[dirs...]': 'where to search for output directories (default: the working directory)' },
+    options: {
+      'Options:': {
+        '--check': 'write nothing, exit with 1 if a directory is out of date',
+        '--overwrite': 'also replace scripts that were edited, and keep copies',
+        ...messages,
+      },
+    },
+  },
+  survey: {
+    does: 'find the clusters among many hosts, and show what each one needs',
+    takes: { '<paths...>': 'directories with HOST/etc/keepalived/keepalived.conf or HOST.conf, or files' },
+    options: {
+      'Options:': {
+        '--format <format>': [`format of the result: ${diffFormats.join(', ')}`, diffFormats],
+        ...selectOptions({ ...reading, ...cluster }, surveyFlags),
+      },
     },
   },
   init: {
@@ -247,8 +279,15 @@ type ParsedArguments =
 /** A fixed width, so that the help does not depend on the terminal. */
 const helpColumns = 94;
 
-/** Parses a command line (without the program's own name). Never prints, never exits. */
-export function parseArguments(argv: readonly string[]): ParsedArguments {
+/**
+ * Parses a command line (without the program's own name). Never prints, never exits.
+ *
+ * @param isFile whether a word names a configuration, which then takes precedence over a later command of that name
+ */
+export function parseArguments(
+  argv: readonly string[],
+  isFile: (word: string) => boolean = () => false,
+): ParsedArguments {
   let text = '';
   let invocation: Invocation | undefined;
   const program = new Command('kp2pcm')
@@ -273,7 +312,9 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
       getOutHelpWidth: () => helpColumns,
       getErrHelpWidth: () => helpColumns,
     });
-  for (const name of commandNames) {
+  const isShadowed = (name: string): boolean =>
+    laterCommands.includes(name) && argv.includes(name) && isFile(name);
+  for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
     describe(command, name);
     command.action(() => {
@@ -326,7 +367,7 @@ function describe(command: Command, name: Invocation['command']): void {
     if (typeof value === 'function') option.argParser(value);
     else if (value) option.choices(value);
     // The commands show their own options; all have those of the translation.
-    if (name === 'translate' ? unlisted.has(flags) : heading !== 'Options:') option.hideHelp();
+    if (name !== 'translate' && heading !== 'Options:') option.hideHelp();
     command.optionsGroup(heading).addOption(option);
   }
 }
@@ -335,6 +376,8 @@ function describe(command: Command, name: Invocation['command']): void {
 function problemOf({ command, words, options }: Invocation): string | undefined {
   const { output, emit, check, overwrite, nodes, pcs, strict, texts } = options;
   if (command === 'explain') return undefined;
+  if (command === 'regenerate' || command === 'survey' || options.recursive)
+    return findForeignOption(command, options);
   if (output === '') return "'-o' needs the name of a directory, and got an empty one";
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
@@ -358,6 +401,20 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
   return undefined;
 }
 
+/** Options before a command reach it too. The commands for many clusters must not apply those of one translation to all. */
+function findForeignOption(command: Invocation['command'], options: Options): string | undefined {
+  const own = optionsOf(command).filter(({ heading }) => heading === 'Options:');
+  const allowed = [...own.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
+    new Option(flags).attributeName(),
+  );
+  const foreign = optionsOf('translate')
+    .map(({ flags }) => new Option(flags))
+    .find((option) => option.attributeName() in options && !allowed.includes(option.attributeName()));
+  if (foreign)
+    return `'${foreign.long}' cannot be used with '${options.recursive ? 'diff --recursive' : command}'`;
+  return options.check && options.overwrite ? "'--overwrite' cannot be used with '--check'" : undefined;
+}
+
 /** What most people want. */
 export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    write all scripts and the report
   kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh     write only migrate.sh
@@ -368,5 +425,4 @@ const helpBelow = `
 Example:
 ${examples.split('\n', 1)}
 
-More options: ${[...unlisted].map((flags) => flags.split(' ')[0]).join(', ')} (see docs/usage.md or the man page)
 Exit codes: 0 done, 1 differs, 2 wrong use, 3 not translatable, 4 tool missing or failed, 70 bug`;

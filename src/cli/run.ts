@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { Severity } from '../../grammar/source/diagnostic.ts';
 import type { FileContent } from '../../grammar/source/file-tree.ts';
 import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
@@ -6,10 +7,13 @@ import { noColours, renderHuman, terminalColours } from '../diagnostics/render-h
 import { visibleText } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
-import { readDisk, readStandardInput } from './disk-file-tree.ts';
+import { runTreeDiff } from './diff-trees-command.ts';
+import { readDisk, readStandardInput, statusOf } from './disk-file-tree.ts';
 import { runExplain } from './explain-command.ts';
+import { configurationIn } from './inputs.ts';
 import { runPage } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
+import { runRegenerate } from './regenerate-command.ts';
 import {
   type CliIo,
   type CommandResult,
@@ -18,13 +22,16 @@ import {
   type TextSink,
   wrongUse,
 } from './session.ts';
+import { runSurvey } from './survey-command.ts';
 import { runCheck, runInit, runTranslate } from './translate-commands.ts';
 import { runVerify } from './verify/verify-command.ts';
 
 const commands = {
   translate: runTranslate,
   check: runCheck,
-  diff: runDiff,
+  diff: (session: Session) => (session.options.recursive ? runTreeDiff(session) : runDiff(session)),
+  regenerate: runRegenerate,
+  survey: runSurvey,
   init: runInit,
   verify: runVerify,
   explain: runExplain,
@@ -39,7 +46,7 @@ const commands = {
  */
 export async function runCli(argv: readonly string[], io: CliIo): Promise<number> {
   try {
-    const parsed = parseArguments(argv);
+    const parsed = parseArguments(argv, (word) => isConfiguration(resolve(io.cwd, word)));
     if (parsed.kind === 'show') {
       io.stdout.write(parsed.text);
       return exitCodes.done;
@@ -77,6 +84,13 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     io.stderr.write(visibleText(`${what}: ${message}\n${trace}`));
     return exitCodes.bug;
   }
+}
+
+/** True if a translation would read this path. An empty file does not count, so that `kp2pcm survey DIR > survey` works. */
+function isConfiguration(path: string): boolean {
+  const status = statusOf(path);
+  if (status?.isDirectory()) return configurationIn(path) !== undefined;
+  return status !== undefined && (status.size > 0 || !status.isFile());
 }
 
 function onceReader(io: CliIo): Session['readOnce'] {

@@ -1,4 +1,4 @@
-import { commandNames, optionsOf, parseArguments, unlisted } from '../../src/cli/parse-arguments.ts';
+import { commandNames, parseArguments } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
 /** The man page of kp2pcm: what `--help` prints, of the program and then of each command. */
@@ -15,12 +15,6 @@ export function manPage(): string {
     'The documents in share/doc/kp2pcm, first README.md.',
     '',
   ].join('\n');
-}
-
-/** Those that the help has no room for. */
-function moreOptions(): string[] {
-  const options = optionsOf('translate').filter(({ flags }) => unlisted.has(flags));
-  return options.flatMap(({ flags, meaning }) => item(flags, meaning));
 }
 
 /** `Exit codes: 0 done, 1 differs` */
@@ -43,7 +37,6 @@ function pageLines(help: string, heading: '.SH' | '.SS'): string[] {
   return help.split('\n').flatMap((line) => {
     const [, title] = /^(\S.*):$/.exec(line) ?? [];
     if (title) return `${heading} ${escaped(title)}`;
-    if (line.startsWith('More options: ')) return ['.SH More options', ...moreOptions()];
     if (line.startsWith('Exit codes: ')) return ['.SH EXIT STATUS', ...exitCodes(line)];
     const [, term, meaning = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
     if (term) return item(term, meaning);

@@ -1,0 +1,169 @@
+import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { profileOf } from '../../src/plan/contents.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { pairConfiguration } from '../example-clusters.ts';
+import { useWorkplace } from './cli-run.ts';
+
+const { write, path, kp2pcm } = useWorkplace();
+const read = (name: string): string => readFileSync(path(name), 'utf8');
+const edit = (name: string, from: string | RegExp, to: string): void =>
+  write({ [name]: read(name).replace(from, to) });
+
+/** Writes a pair and its output directory, from the directory of the cluster. All pairs have the same file names. */
+async function addCluster(directory: string, cluster: number, ...options: string[]): Promise<void> {
+  write({
+    [`${directory}/a.conf`]: pairConfiguration({ cluster, priority: 150 }),
+    [`${directory}/b.conf`]: pairConfiguration({ cluster, priority: 100 }),
+  });
+  const words = ['--fencing', 'none', ...options, '-o', 'out', 'a.conf', 'b.conf'];
+  expect((await kp2pcm(words, { cwd: path(directory) })).exitCode).toBe(0);
+}
+
+describe('kp2pcm regenerate', () => {
+  test('writes only what has changed, with the remembered options, and --check agrees', async () => {
+    await addCluster('db', 1, '--cluster-name', 'shop');
+    await addCluster('web', 2);
+    edit('db/b.conf', 'priority 100', 'priority 200');
+    const checked = await kp2pcm(['regenerate', '--check']);
+    expect(checked.exitCode).toBe(1);
+    expect(checked.stdout).toMatch(
+      /^db\/out: out of date\n[\s\S]*now active on b[\s\S]*\n2 output directories: 1 up to date, 1 out of date\n$/,
+    );
+    expect(checked.stderr).toContain('error[KP459]: db/out: the configuration or an option has changed');
+    expect(await kp2pcm(['regenerate'])).toMatchObject({
+      exitCode: 0,
+      stdout: 'db/out: regenerated\n2 output directories: 1 up to date, 1 regenerated\n',
+    });
+    expect(read('db/out/plan.json')).toContain('"name": "shop"');
+    expect((await kp2pcm(['--check', '-o', 'out'], { cwd: path('db') })).exitCode).toBe(0);
+  });
+
+  test('keeps the profile and the cluster name that only plan.json has', async () => {
+    await addCluster('new/db', 1, '--agents', 'fast', '--cluster-name', 'keepalived');
+    edit('new/db/out/kp2pcm.sha256', /"--agents=fast","--cluster-name=keepalived",/, '');
+    expect((await kp2pcm(['regenerate', 'new'])).exitCode).toBe(0);
+    const plan: Plan = JSON.parse(read('new/db/out/plan.json'));
+    expect([profileOf(plan), plan.cluster.name]).toEqual(['fast', 'keepalived']);
+    expect(read('new/db/out/kp2pcm.sha256')).not.toContain('fast');
+    cpSync(path('new'), path('old'), { recursive: true });
+    expect((await kp2pcm(['diff', '-r', 'old', 'new'])).stdout).toBe('No difference in 1 cluster.\n');
+    expect((await kp2pcm(['regenerate', 'new'])).stdout).toBe('1 output directory: 1 up to date\n');
+  });
+
+  test('continues after a directory that fails, and names the file with its path', async () => {
+    await addCluster('db', 1);
+    await addCluster('edited', 2);
+    await addCluster('web', 3);
+    edit('db/a.conf', /^/, 'include /no/such[\nvrrp_instance {\n');
+    write({ 'db/b.conf': '\0\0binary' });
+    appendFileSync(path('edited/out/check.sh'), 'true\n');
+    edit('web/b.conf', 'priority 100', 'priority 90');
+    const { exitCode, stdout, stderr } = await kp2pcm(['regenerate']);
+    expect(stdout).toBe(
+      'db/out: failed\nedited/out: failed\nweb/out: regenerated\n3 output directories: 1 regenerated, 2 failed\n',
+    );
+    expect(stderr).toContain('db/a.conf:1');
+    expect([exitCode, read('edited/out/check.sh').endsWith('true\n')]).toEqual([3, true]);
+    expect((await kp2pcm(['regenerate', '--overwrite', 'edited'])).stdout).toContain('1 regenerated');
+  });
+
+  test('tells files of the same name apart by their VIPs, and refuses to guess', async () => {
+    await addCluster('.', 1);
+    await addCluster('staging', 2);
+    expect((await kp2pcm(['regenerate', '--check'])).stdout).toBe('2 output directories: 2 up to date\n');
+    for (const name of ['a.conf', 'b.conf']) edit(name, '10.0.1.100', '10.0.2.100');
+    const { exitCode, stderr } = await kp2pcm(['regenerate', 'staging']);
+    expect(stderr).toContain("these files exist in 'staging' and in '.'");
+    expect(exitCode).toBe(2);
+  });
+
+  test.each([
+    ['a missing directory', ['nowhere'], "'nowhere' is not a directory"],
+    ['a tree without output directories', [], 'there is no output directory of kp2pcm'],
+    ['an option of the translation', ['--quorum', 'stop'], "unknown option '--quorum'"],
+  ])('refuses %s', async (_what, words, message) => {
+    const { exitCode, stderr } = await kp2pcm(['regenerate', ...words]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  test.each(['regenerate', 'survey'])('a configuration named %s is still translated', async (name) => {
+    write({ [name]: pairConfiguration({ priority: 150 }), 'b.conf': pairConfiguration({ priority: 100 }) });
+    expect((await kp2pcm(['-o', 'out', name, 'b.conf'])).exitCode).toBe(0);
+    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
+  });
+});
+
+describe('kp2pcm diff --recursive', () => {
+  const comment = async (): Promise<string> =>
+    (await kp2pcm(['diff', '-r', '--format', 'markdown', 'old', 'new'])).stdout;
+
+  test('has a summary on top, a section for each change, and nothing about unchanged clusters', async () => {
+    for (const [index, name] of ['broken', 'forgotten', 'gone', 'same'].entries())
+      await addCluster(`new/${name}`, index);
+    cpSync(path('new'), path('old'), { recursive: true });
+    rmSync(path('new/gone'), { recursive: true });
+    rmSync(path('new/broken/a.conf'));
+    edit('new/forgotten/b.conf', 'priority 100', 'priority 200');
+    await addCluster('new/added', 9);
+    const text = await comment();
+    expect(text).toContain(`4 of 5 clusters have changes. 2 output directories are not up to date.
+
+| Cluster | Directory | What changes |
+|---|---|---|
+| a-b | added/out | new |
+| a-b | broken/out | cannot be regenerated |
+| a-b | forgotten/out | the plan, not regenerated |
+| a-b | gone/out | removed |
+`);
+    expect(text).toContain('The cluster has the VIP 10.0.9.100.');
+    expect(text).toContain('not all of these files were found (KP458)');
+    expect(text).toMatch(
+      /in forgotten\/out\n\n- The output directory is out of date: the configuration[\s\S]*now active on b/,
+    );
+    expect(text).not.toMatch(/same\/out|No difference/);
+    const json = JSON.parse((await kp2pcm(['diff', '-r', '--format', 'json', 'old', 'new'])).stdout);
+    expect(json.unchanged).toEqual(['same/out']);
+  });
+
+  test('names a script that was edited by hand', async () => {
+    await addCluster('new/db', 1);
+    cpSync(path('new'), path('old'), { recursive: true });
+    appendFileSync(path('new/db/out/rollback.sh'), 'reboot\n');
+    expect(await comment()).toContain('not as kp2pcm wrote them: db/out/rollback.sh');
+  });
+});
+
+describe('the .gitattributes of an output directory', () => {
+  test('marks plan.json as generated, and is left alone once the user has changed it', async () => {
+    await addCluster('db', 1);
+    expect(read('db/out/.gitattributes')).toMatch(/^\/plan\.json .*linguist-generated/m);
+    edit('db/out/.gitattributes', /^\/rollback.*\n/m, '');
+    const changed = read('db/out/.gitattributes');
+    expect((await kp2pcm(['regenerate'])).exitCode).toBe(0);
+    expect(read('db/out/.gitattributes')).toBe(changed);
+  });
+
+  test('of the user is not replaced, and none is required', async () => {
+    write({ 'db/out/.gitattributes': '* -diff\n' });
+    await addCluster('db', 1);
+    expect([read('db/out/.gitattributes'), existsSync(path('db/out/.gitattributes.old'))]).toEqual([
+      '* -diff\n',
+      false,
+    ]);
+    rmSync(path('db/out/.gitattributes'));
+    expect((await kp2pcm(['regenerate', '--check'])).exitCode).toBe(0);
+  });
+});
+
+test('after an upgrade that changes the plan, --check does not blame the configuration', async () => {
+  await addCluster('.', 1);
+  // As in a directory of 0.2.0: no checksum of the script code, and a plan that this build no longer makes.
+  edit('out/plan.json', /"timeout": "\d+s"/, '"timeout": "77s"');
+  write({ 'out/kp2pcm.sha256': '# kp2pcm 0.2.0 ["--fencing=none","a.conf","b.conf"]\n' });
+  const { exitCode, stderr } = await kp2pcm(['--check', '-o', 'out']);
+  expect(stderr.match(/(?<=error\[KP459\]: ).*/g)).toEqual([
+    expect.stringMatching(/^kp2pcm 0\.2\.0 wrote 'out', and this is /),
+  ]);
+  expect(exitCode).toBe(1);
+});
