@@ -18,6 +18,8 @@ export interface EventRow {
   readonly broken?: number;
   /** What a node that only waits has used in a minute. */
   readonly processorMs?: number;
+  /** A result that is not a count of probes, as the table shows it. */
+  readonly finding?: string;
 }
 
 export type Report = (row: EventRow) => void;
@@ -60,6 +62,10 @@ export class EventLog {
 
   addIdle(event: string, processorMs: number): Promise<void> {
     return this.note(event, [], { processorMs });
+  }
+
+  addFinding(event: string, finding: string): Promise<void> {
+    return this.note(event, [], { finding });
   }
 
   addConnections(event: string, sent: number, lost: number, broken: number): Promise<void> {

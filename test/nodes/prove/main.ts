@@ -24,6 +24,7 @@ import { pairs, proveProfiles } from './profiles.ts';
 import { proveReactions } from './reactions.ts';
 import { proveRequests } from './requests.ts';
 import { keepResults } from './results.ts';
+import { proveServices } from './services.ts';
 import { proveShape, shapes } from './shapes.ts';
 import { proveSoak } from './soak.ts';
 import { proveTimers } from './timers.ts';
@@ -57,6 +58,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
   'timers-of-two': [[2, proveTimers]],
   'timers-of-three': [[3, proveTimers]],
   requests: [[2, proveRequests]],
+  services: [[2, proveServices]],
   partition: [
     [2, provePartition],
     [3, provePartition],

@@ -6,7 +6,7 @@ import type { Results } from './results.ts';
 /** docs/measured.md, with what npm run cluster:prove has measured in its place. */
 export function measuredPage(page: string, all: Results): string {
   const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
-  const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], ...results } = more;
+  const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], services = [], ...results } = more;
   const lines = [
     '| System | Cluster | Event | Probes | Lost | Longest gap | Address on two nodes |',
     '|---|---|---|---|---|---|---|',
@@ -44,6 +44,7 @@ export function measuredPage(page: string, all: Results): string {
       ({ sent, lost, broken }) => `${broken || '**0**'} broken, ${lost || '**0**'} of ${sent} failed`,
     ),
     networks: crossTable(networks, (row) => (row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`)),
+    services: crossTable(services, ({ finding = '' }) => finding),
     cluster: lines.join('\n'),
   });
 }

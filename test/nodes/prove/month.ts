@@ -106,9 +106,11 @@ const events: readonly LifeEvent[] = [
 async function replaceMachine(cluster: LiveCluster, node: string, other: string): Promise<void> {
   await cluster.powerOff(node);
   await pause(8);
-  await cluster.run(other, `pcs cluster node remove ${node} --skip-offline --force`);
   await cluster.renew(node);
   await cluster.powerOn(node);
+  // pcs authorizes the node, and then fails to copy known-hosts to it.
+  await cluster.attempt(other, `pcs host auth ${node} -u hacluster`, 'password\n');
+  await cluster.run(other, `pcs cluster node remove ${node} --skip-offline --force`);
   const own = `/var/lib/kp2pcm/cluster/backup/${node}/etc/keepalived`;
   const archive = await cluster.run(other, `tar -C ${own} -c . | base64`);
   await cluster.run(node, 'mkdir -p /etc/keepalived; base64 -d | tar -C /etc/keepalived -x', archive);
