@@ -6,6 +6,7 @@ import { isAccepted } from './companion/accepted.ts';
 import { completePlan } from './emit/commands.ts';
 import { draftCompanion } from './emit/companion-draft.ts';
 import { type ConfigDocument, configDocument } from './emit/config-document.ts';
+import { refuseForPlainScripts } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { causes } from './keepalived/words/one-mistake-one-message.ts';
@@ -38,7 +39,10 @@ export function translate(input: TranslateInput): Translation {
   if (body && !hasErrors([...diagnostics, ...ofTheCluster])) {
     const elections = electionGroups(cluster.value);
     const idle = idleNopreempt(cluster.value);
-    const plan = completePlan(body, options.pcs);
+    const isPlain = options.plain ?? options.earlierPlan?.plain;
+    const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
+    const refusals = isPlain ? refuseForPlainScripts(plan) : [];
+    if (refusals.length > 0) return { diagnostics: inOrder(refusals), sources };
     const translation = { plan, diagnostics: ofTheCluster };
     const inPacemaker = (group: ElectionGroup) => asAnnounced(group, translation);
     const all = [

@@ -62,6 +62,8 @@ const output: OptionRows = {
   '--overwrite': 'with -o: also replace scripts that were edited, and keep copies',
   '--check': 'with -o: write nothing, exit with 1 if the files there differ',
   '--texts': 'with --check: also show the differences of the files',
+  '--plain': 'write short, linear scripts for a first migration',
+  '--no-plain': 'with -o: replace plain scripts by the full ones',
   '--emit <name>': [
     `print one file: ${Object.keys(emitted).join(', ').replace('migrate', 'migrate (default)')}`,
     emittedNamed,
@@ -390,6 +392,8 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
     return `'--pcs' sets the syntax of pcs commands, and ${emit} has none`;
   if (options.agents === 'standard' && options.addresses && needsFastProfile(options.addresses))
     return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
+  if (options.plain && options.agents === 'fast')
+    return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
   if (texts && command !== 'diff' && !check) return "'--texts' is for 'diff' and '--check'";
   // A bundle remembers from which files it was written.
   if (words.length === 0 && !check && command !== 'page')

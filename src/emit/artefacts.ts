@@ -1,5 +1,6 @@
 import type { Plan } from '../plan/plan.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../translation.ts';
+import { emitPlainScripts } from './plain/scripts.ts';
 import { emitPlan, emitReport } from './report.ts';
 import { scriptNames } from './script-parts.ts';
 import { emitScripts } from './scripts.ts';
@@ -11,8 +12,9 @@ import { emitScripts } from './scripts.ts';
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);
   const scripts = scriptNames.filter(wanted);
+  const emit = plan.plain ? emitPlainScripts : emitScripts;
   return [
-    ...(scripts.length > 0 ? emitScripts(plan, scripts, pcs) : []),
+    ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
     ...(wanted('MIGRATION.md') ? [emitReport(plan)] : []),
     ...(wanted('plan.json') ? [emitPlan(plan)] : []),
   ];

@@ -4,6 +4,10 @@ import check from '../../templates/check.sh.hbs';
 import configure from '../../templates/configure.sh.hbs';
 import report from '../../templates/MIGRATION.md.hbs';
 import migrate from '../../templates/migrate.sh.hbs';
+import plainBackup from '../../templates/plain/backup.sh.hbs';
+import plainCheck from '../../templates/plain/check.sh.hbs';
+import plainMigrate from '../../templates/plain/migrate.sh.hbs';
+import plainRollback from '../../templates/plain/rollback.sh.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
 import { type CommandWord, quoteWord } from './command-words.ts';
 
@@ -18,6 +22,7 @@ export type TemplateName =
   | 'backup.sh'
   | 'rollback.sh'
   | 'check.sh'
+  | `plain/${'migrate' | 'backup' | 'rollback' | 'check'}.sh`
   | 'configure.sh'
   | 'MIGRATION.md';
 
@@ -26,6 +31,10 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'backup.sh': backup,
   'rollback.sh': rollback,
   'check.sh': check,
+  'plain/migrate.sh': plainMigrate,
+  'plain/backup.sh': plainBackup,
+  'plain/rollback.sh': plainRollback,
+  'plain/check.sh': plainCheck,
   'configure.sh': configure,
   'MIGRATION.md': report,
 };

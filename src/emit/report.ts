@@ -11,6 +11,7 @@ import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
 import { usualNode } from '../verify/placement-model.ts';
+import { reportPlainScripts } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { reportChecks } from './report-checks.ts';
 import { reportDowntime } from './report-downtime.ts';
@@ -168,6 +169,7 @@ function reportView(plan: Plan) {
     silent: silentAddresses(plan),
     downtime: reportDowntime(plan),
     installed: reportInstalled(plan),
+    plain: reportPlainScripts(plan),
     ...decisions(plan),
     instances: reportInstances(plan),
     checks: reportChecks(plan),

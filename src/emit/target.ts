@@ -8,11 +8,12 @@ import { visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { ansibleVariables } from './ansible.ts';
 import { cibXml } from './cib.ts';
-import { type CommandWord, isLiteral } from './command-words.ts';
+import { isLiteral } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { crmshConfiguration, isCrmshText } from './crmsh.ts';
 import { renderTemplate } from './render.ts';
 import { nodeVariables, viewOf } from './script-page.ts';
+import { insertSecretVariables, listSecretVariables } from './secret-variables.ts';
 import { targetHead } from './target-head.ts';
 
 const how = [
@@ -22,20 +23,9 @@ const how = [
 
 /** configure.sh: the plan's own commands of pcs, and nothing else. Secrets are read from where they are. */
 function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
-  const secrets = plan.secrets.map((secret, index) => ({
-    ...secret,
-    variable: `SECRET_${index + 1}`,
-    isFile: secret.kind === 'file',
-  }));
-  const withSecrets = (word: CommandWord): CommandWord => {
-    const found = secrets.find(({ placeholder }) => typeof word === 'string' && word.endsWith(placeholder));
-    if (!found || typeof word !== 'string') return word;
-    const { variable, placeholder: value } = found;
-    return { variable, value, prefix: word.slice(0, -value.length), suffix: '' };
-  };
   const commands = layOutCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
-    .map((command) => ({ ...command, words: command.words.map(withSecrets) }));
+    .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
     // Secrets need no instruction here.
     head: targetHead(
@@ -44,7 +34,7 @@ function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
       'Set the variables below to what uname -n says on each node.',
     ),
     variables: nodeVariables(plan),
-    secrets,
+    secrets: listSecretVariables(plan),
     literal: isLiteral(commands.flatMap(({ words }) => words)),
     planCommands: viewOf(commands),
   });

@@ -108,6 +108,8 @@ export const pacemakerFindings = findings({
     Keepalived runs its checks itself, so such a check always succeeds there. The cutover stops Keepalived, and Pacemaker runs the check: it fails on all nodes, and with weight 0 none of them can have the addresses. Remove the check from keepalived.conf and translate again.`,
   targetCannotHold: `KP320 error: a value cannot be written in this format
     A parameter has characters that the output format, or the program that reads it, cannot keep: control characters in XML; for crmsh also a tab, a backslash at the end or before a double quote, and, in a value with non-ASCII letters, a backslash, a double quote, &, < or >. Nothing is written rather than a wrong value.`,
+  notPlain: `KP520 error: --plain cannot migrate this
+    The plain scripts leave out everything that needs a special handover: virtual MAC addresses, load balancers, notify FIFOs, instances without a VIP, VIPs on lo or on several interfaces, VIPs that follow a resource of an existing cluster, and agents that contain Python. The full scripts migrate all of these. Translate without --plain. An output directory remembers --plain, and --no-plain replaces its scripts by the full ones.`,
   dataWithoutFencing: `KP360 error: data without fencing
     A service opens a disk, a file system or a database, and no fencing device is known. If a node stops responding, Pacemaker considers it failed and mounts the disk elsewhere; if the node only hung, both write, and the data is lost. Name fencing devices in kp2pcm.yaml. To accept the risk (the disk protects itself, or it is a test), write \`fencing: none\` there, or use --fencing none.`,
   nodeWithoutDevice: `KP361 error: no device fences a node

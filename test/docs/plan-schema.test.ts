@@ -22,7 +22,8 @@ it.each(plans)('the plan of $name has the documented fields and no others', ({ p
 
 it('every documented field is in some plan', () => {
   const seen = new Set<string>();
-  for (const { plan } of [...plans, { plan: samplePlans['related'] }]) noteFields(plan, schema, seen);
+  const further = [{ plan: samplePlans['related'] }, { plan: { ...samplePlans['related'], plain: true } }];
+  for (const { plan } of [...plans, ...further]) noteFields(plan, schema, seen);
   expect(fieldsOf(schema).filter((field) => !seen.has(field))).toEqual([]);
 });
 

@@ -1,0 +1,96 @@
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
+import { spanOfPlace } from '../../mapping/contribution.ts';
+import { pacemakerFindings } from '../../mapping/findings.ts';
+import { contentsOf, profileOf } from '../../plan/contents.ts';
+import type { Origin, Plan } from '../../plan/plan.ts';
+
+interface Obstacle {
+  readonly what: string;
+  readonly reason: string;
+  readonly origin: Origin | undefined;
+}
+
+/** One error for each kind of thing in the plan that the plain scripts cannot migrate safely. */
+export function refuseForPlainScripts(plan: Plan): Diagnostic[] {
+  if (profileOf(plan) === 'fast')
+    return [
+      refuse({
+        what: 'a plan of the fast profile',
+        reason: 'The agents of that profile contain Python and a resident process.',
+        origin: undefined,
+      }),
+    ];
+  const obstacles = [...findAddressObstacles(plan), ...findServiceObstacles(plan)];
+  // Each of those may also need an agent with Python, which would be the same refusal in other words.
+  const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
+  return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => refuse(first));
+}
+
+function refuse({ what, reason, origin }: Obstacle): Diagnostic {
+  return report(pacemakerFindings.notPlain, {
+    summary: `--plain cannot migrate ${what}`,
+    detail: reason,
+    at: spanOfPlace(origin?.from[0]),
+    help: 'use the full scripts: leave out --plain, or give --no-plain if the output directory has plain scripts',
+  });
+}
+
+function findAddressObstacles(plan: Plan): Obstacle[] {
+  const { addresses, byId, primitives } = contentsOf(plan);
+  const obstacles: Obstacle[] = [];
+  const add = (id: string, what: string, reason: string) =>
+    obstacles.push({ what, reason, origin: byId.get(id)?.origin });
+  const virtualMac =
+    'The VIP has to leave an interface that Keepalived has created, in an order that only the full script knows.';
+  const sameAddress = groupedBy(addresses, ({ address }) => address);
+  for (const { resource, address, leaves, interfaces } of addresses) {
+    if (leaves) add(resource, `${address}, which has use_${leaves}`, virtualMac);
+    if (Object.values(interfaces).includes('lo'))
+      add(resource, `${address} on lo`, 'The plain rollback.sh uses lo to keep the VIPs up.');
+    if ((sameAddress.get(address)?.length ?? 0) > 1)
+      add(resource, `${address} on several interfaces`, 'The plain scripts expect each VIP in one place.');
+  }
+  for (const { id, agent } of primitives)
+    if (agent === 'ocf:kp2pcm:vmac') add(id, `the virtual MAC address of ${id}`, virtualMac);
+  for (const { group, addresses: own } of plan.instances)
+    if (own.length === 0)
+      add(group, `${group}, which has no VIP`, 'The plain scripts find the MASTER by its VIP.');
+  return obstacles;
+}
+
+function findServiceObstacles(plan: Plan): Obstacle[] {
+  const { balancers = [], followed = [] } = plan;
+  return [
+    ...balancers.map(({ origin }) => ({
+      what: 'a load balancer (virtual_server)',
+      reason: 'The IPVS table and its health checker need a handover that only the full script has.',
+      origin,
+    })),
+    ...followed.map(({ group, resource, origin }) => ({
+      what: `${group}, which follows ${resource}`,
+      reason: 'That resource is in an existing cluster, and the plain script only creates a new one.',
+      origin,
+    })),
+    ...contentsOf(plan)
+      .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo')
+      .map(({ origin }) => ({
+        what: 'a notify FIFO',
+        reason: 'The reader of the FIFO needs a handover that only the full script has.',
+        origin,
+      })),
+  ];
+}
+
+function findPythonAgents(plan: Plan): Obstacle[] {
+  const withPython = plan.files.filter(({ content }) => /^import \w/m.test(content));
+  return withPython.map(({ path }) => {
+    const agent = `ocf:kp2pcm:${path.split('/').at(-1)}`;
+    const user = contentsOf(plan).primitives.find((primitive) => primitive.agent === agent);
+    return {
+      what: user?.id ?? path,
+      reason: `It needs the agent ${agent}, which contains Python. The plain scripts contain only shell commands.`,
+      origin: user?.origin,
+    };
+  });
+}

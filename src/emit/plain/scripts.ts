@@ -1,0 +1,134 @@
+import { contentsOf } from '../../plan/contents.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { visibleLine } from '../../shell/quote-text.ts';
+import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
+import { describeBuild, thisBuild } from '../build-identity.ts';
+import { isLiteral, nodeWords } from '../command-words.ts';
+import { corosyncLinks } from '../commands.ts';
+import { renderTemplate } from '../render.ts';
+import { requiredBy } from '../script-needs.ts';
+import { listSecretVariables } from '../secret-variables.ts';
+import { layOutPlainCommands, wrapWords } from './commands.ts';
+import {
+  corosyncDropInOf,
+  describeLeftRunning,
+  hasNotifyScripts,
+  joinCommand,
+  listCleanups,
+  listNotifiers,
+  listRouteMarks,
+  listUnits,
+  listWaitingResources,
+} from './handover.ts';
+
+type ScriptName = Extract<ArtefactName, `${string}.sh`>;
+
+/**
+ * The directory of the state files on the nodes. Its name and its layout are those of kp2pcm 0.2.0, so the full
+ * migrate.sh takes over a plain cluster in the same way as one of that release (templates/scripts/notes.sh).
+ */
+export function plainStateDirectory({ planId }: Plan): string {
+  return `/var/lib/kp2pcm/${planId}`;
+}
+
+/** The short, linear scripts of `--plain`. A migrate.sh that is asked for alone writes its own rollback.sh. */
+export function emitPlainScripts(
+  plan: Plan,
+  names: readonly ScriptName[],
+  pcs: PcsDialect = 'portable',
+): Artefact[] {
+  const view = buildView(plan, pcs);
+  const isAlone = names.length === 1 && names[0] === 'migrate.sh';
+  const rollback = isAlone ? renderTemplate('plain/rollback.sh', view) : '';
+  return names.map((name) => ({
+    name,
+    text: renderTemplate(`plain/${name}`, { ...view, rollback }),
+    executable: true,
+  }));
+}
+
+function buildView(plan: Plan, pcs: PcsDialect) {
+  const { nodes } = plan;
+  const word = nodeWords(nodes);
+  const commands = layOutPlainCommands(plan, pcs);
+  const variables = listNameArguments(plan);
+  const units = listUnits(plan);
+  const vips = new Set(contentsOf(plan).addresses.map(({ address }) => address));
+  return {
+    sources: visibleLine(plan.sources.join(', ')),
+    version: describeBuild(thisBuild),
+    state: plainStateDirectory(plan),
+    // The full scripts use the same two files.
+    lockFile: '/run/kp2pcm.lock',
+    dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
+    corosyncDropIn: corosyncDropInOf(plan),
+    variables,
+    hasAssumedNames: variables.length > 0,
+    nodes: nodes.map(({ name }) => word(name)),
+    usesNames: corosyncLinks(nodes) === 0,
+    vipLines: wrapWords([...vips], 'vips=('.length),
+    electionS: `${electionSeconds(plan)}`,
+    programLines: wrapWords(listPrograms(plan), 'on_all type '.length),
+    ...commands,
+    hasLiteralSigns:
+      units.length > 0 ||
+      hasNotifyScripts(plan) ||
+      isLiteral([searchScriptsCommand(plan), ...commands.planCommands.flatMap(({ lines }) => lines.flat())]),
+    secrets: listSecretVariables(plan).map((secret) => ({
+      ...secret,
+      missing: visibleLine(`the ${secret.isFile ? 'file' : 'variable'} ${secret.source} has no secret.`),
+    })),
+    scriptSearch: searchScriptsCommand(plan),
+    hasNotifyScripts: hasNotifyScripts(plan),
+    waiting: listWaitingResources(plan),
+    units,
+    notifiers: listNotifiers(plan),
+    routeMarks: listRouteMarks(plan),
+    cleanups: listCleanups(plan),
+    leftRunning: describeLeftRunning(plan),
+    files: plan.files.map(({ node, why, ...file }) => ({
+      ...file,
+      why: visibleLine(why),
+      /** The number of the argument that holds the name of the only node that gets the file. */
+      nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
+    })),
+  };
+}
+
+/** The time that rollback.sh gives Keepalived to start, to run its checks for the first time and to elect a MASTER. */
+export function electionSeconds({ instances }: Plan): number {
+  const startS = 3;
+  return startS + Math.ceil(Math.max(...instances.map(({ failoverMs }) => failoverMs)) / 1000);
+}
+
+/** The node names that the files do not tell. migrate.sh and backup.sh take them as arguments, in this order. */
+export function listNameArguments({ nodes }: Plan) {
+  return nodes
+    .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
+    .map(({ variable, name, file, addresses }, index) => {
+      const which = file === undefined ? 'a peer' : `the node of ${file}`;
+      const known = addresses.length > 0 ? ` (${addresses.join(', ')})` : '';
+      const position = index < 9 ? `$${index + 1}` : `\${${index + 1}}`;
+      return {
+        name: variable,
+        assumed: name,
+        position,
+        comment: visibleLine(`the host name of ${which}${known}`),
+      };
+    });
+}
+
+/** Programs and agents that every node must have. */
+function listPrograms(plan: Plan): string[] {
+  const needs = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
+  const ofAgents = needs.find(([call]) => call === 'requires')?.slice(1) ?? [];
+  const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
+  return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
+}
+
+/** A command that prints the lines of the user's scripts that stop or start Keepalived. Empty without scripts. */
+function searchScriptsCommand({ scripts = [] }: Plan): string {
+  const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
+  if (paths.size === 0) return '';
+  return `grep -sHnIE "(stop|start|kill).*keepalived|keepalived (stop|start|restart)" ${joinCommand(...paths)} || true`;
+}

@@ -1,0 +1,22 @@
+import type { Plan } from '../plan/plan.ts';
+import type { CommandWord } from './command-words.ts';
+
+/** The secrets of a plan, each with the shell variable that a script reads it into. */
+export function listSecretVariables({ secrets }: Plan) {
+  return secrets.map((secret, index) => ({
+    ...secret,
+    variable: `SECRET_${index + 1}`,
+    isFile: secret.kind === 'file',
+  }));
+}
+
+/** Replaces the placeholder of each secret by its variable. */
+export function insertSecretVariables(plan: Plan, words: readonly CommandWord[]): CommandWord[] {
+  const secrets = listSecretVariables(plan);
+  return words.map((word) => {
+    const found = secrets.find(({ placeholder }) => typeof word === 'string' && word.endsWith(placeholder));
+    if (!found || typeof word !== 'string') return word;
+    const { variable, placeholder: value } = found;
+    return { variable, value, prefix: word.slice(0, -value.length), suffix: '' };
+  });
+}

@@ -1,0 +1,13 @@
+import type { Plan } from '../../../src/plan/plan.ts';
+import { translate } from '../../../src/translate.ts';
+import { translatedCases, translationInput } from '../../fixtures.ts';
+
+/** Every fixture, translated with --plain. */
+export const plainTranslations = translatedCases.map((fixture) => {
+  const input = translationInput(fixture);
+  return { name: fixture.name, ...translate({ ...input, options: { ...input.options, plain: true } }) };
+});
+
+/** The fixtures that --plain does not refuse. */
+export const plainPlans: readonly { readonly name: string; readonly plan: Plan }[] =
+  plainTranslations.flatMap(({ name, plan }) => (plan ? [{ name, plan }] : []));

@@ -1,0 +1,76 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { cover } from '../../cover.ts';
+import { requireTool } from '../../require-tool.ts';
+import { plainPlans } from './plain-plans.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-plain-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const templates = new URL('../../../templates/plain/', import.meta.url);
+const templateLines = new Set(
+  readdirSync(templates, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.hbs'))
+    .flatMap((name) => readFileSync(new URL(name, templates), 'utf8').split('\n')),
+);
+
+const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
+  const inDirectory = emitArtefacts(plan).filter(({ executable }) => executable);
+  const alone = emitArtefacts(plan, ['migrate.sh']).map(({ text }) => ({ name: 'alone.sh', text }));
+  return [...inDirectory, ...alone].map(({ name, text }) => ({
+    name: `${fixture.replace('/', '-')}-${name}`,
+    text,
+    // The first words of a line stand for the lines with values in them.
+    kinds: new Set(
+      text
+        .split('\n')
+        .map((line) => (templateLines.has(line) ? line : (/^on\S* \S{0,4}/.exec(line)?.[0] ?? ''))),
+    ),
+    length: text.length,
+  }));
+});
+
+describe('the plain scripts', () => {
+  it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
+    const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
+    const chosen = process.env['KP2PCM_ALL'] ? scripts : [...new Set([...cover(scripts), ...hostile])];
+    for (const { name, text } of chosen) writeFileSync(join(folder, name), text);
+    const words = ['--format=gcc', ...chosen.map(({ name }) => name)];
+    const { stdout, stderr } = spawnSync('shellcheck', words, { cwd: folder, encoding: 'utf8' });
+    expect([chosen.length > 4, stdout + stderr]).toEqual([true, '']);
+  });
+
+  it('give pcs exactly the commands of the plan', () => {
+    for (const { name, plan } of plainPlans.filter(({ plan }) => plan.secrets.length === 0)) {
+      const text = emitArtefacts(plan).find((artefact) => artefact.name === 'migrate.sh')?.text ?? '';
+      const [, section = ''] =
+        /^pcs cluster cib new\.xml .*\n([\s\S]*?)^pcs -f new\.xml resource unmanage /m.exec(text) ?? [];
+      const recorders = `pcs() { printf '%s\\0' pcs "\${@:3}"; }; cibadmin() { printf '%s\\0' cibadmin "$@"; }`;
+      const names = plan.nodes.flatMap((node) => (node.variable ? [[node.variable, node.name]] : []));
+      const env = { ...process.env, ...Object.fromEntries(names) };
+      const { stdout } = spawnSync('bash', ['-euc', `${recorders}\n${section}`], { env, encoding: 'utf8' });
+      const planned = plan.commands.flatMap(({ step, argv }) => (step === 'configure' ? argv : []));
+      expect(stdout.split('\0').slice(0, -1), name).toEqual(planned);
+    }
+  });
+
+  it.each(['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'])(
+    'refuse an option such as --dry-run: %s',
+    (name) => {
+      const script = scripts.find((candidate) => candidate.name === `pairs-active-passive-${name}`);
+      mkdirSync(join(folder, 'options'), { recursive: true });
+      const path = join(folder, 'options', name);
+      writeFileSync(path, script?.text ?? '');
+      // Without a PATH, a script that went on could start no program.
+      const { status, stderr } = spawnSync('/bin/bash', [path, '--dry-run'], {
+        env: { PATH: folder },
+        encoding: 'utf8',
+      });
+      expect([status, stderr]).toEqual([2, expect.stringContaining('this script has no options')]);
+    },
+  );
+});

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { contentsOf } from '../../../src/plan/contents.ts';
+import type { Plan } from '../../../src/plan/plan.ts';
+import type { ArtefactName, TranslateOptions } from '../../../src/translation.ts';
+import { planNodes, translateAlone, translateNodes } from '../../memory-tree.ts';
+import { vrrpPair } from '../../vrrp-instance.ts';
+import { plainPlans, plainTranslations } from './plain-plans.ts';
+
+const plain: TranslateOptions = { agents: 'standard', plain: true };
+const pair = planNodes(vrrpPair(), plain).plan;
+const fromOneFile = translateAlone(vrrpPair().lb1, plain).plan as Plan;
+
+const textOf = (plan: Plan, name: ArtefactName) =>
+  emitArtefacts(plan).find((artefact) => artefact.name === name)?.text ?? '';
+const oneFileOf = (plan: Plan) => emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
+const linesOf = (text: string) => text.trimEnd().split('\n');
+
+describe.each([
+  ['two files', pair],
+  ['one file', fromOneFile],
+])('the plain scripts of a pair with one VIP, from %s,', (_, plan) => {
+  it('have at most 120 lines in migrate.sh, 80 in rollback.sh and 220 on standard output', () => {
+    expect(linesOf(textOf(plan, 'migrate.sh')).length).toBeLessThanOrEqual(120);
+    expect(linesOf(textOf(plan, 'rollback.sh')).length).toBeLessThanOrEqual(80);
+    expect(linesOf(oneFileOf(plan)).length).toBeLessThanOrEqual(220);
+  });
+
+  it('have at most 500 lines together with MIGRATION.md', () => {
+    const read = emitArtefacts(plan).filter(({ name }) => name !== 'plan.json');
+    expect(read.flatMap(({ text }) => linesOf(text)).length).toBeLessThanOrEqual(500);
+  });
+
+  it('have no line of more than 120 characters', () => {
+    const scripts = emitArtefacts(plan).filter(({ executable }) => executable);
+    const lines = [oneFileOf(plan), ...scripts.map(({ text }) => text)].flatMap(linesOf);
+    expect(lines.filter((line) => line.length > 120)).toEqual([]);
+  });
+
+  it('write the same rollback.sh from standard output, before the first step', () => {
+    const [before = ''] = oneFileOf(plan).split(
+      'echo "1. Check the nodes"\nexec 9>>/run/kp2pcm.lock && flock 9 # Only',
+    );
+    expect(before).toContain(`<<'END_OF_ROLLBACK'\n${textOf(plan, 'rollback.sh')}END_OF_ROLLBACK\n`);
+  });
+});
+
+describe('the plain scripts of every fixture', () => {
+  it('exist for most fixtures, and KP520 refuses the others', () => {
+    expect(plainPlans.length).toBeGreaterThan(plainTranslations.length * 0.7);
+    const refusals = plainTranslations.flatMap(({ plan, diagnostics }) => (plan ? [] : diagnostics));
+    expect(new Set(refusals.map(({ code }) => code))).toEqual(new Set(['KP520']));
+  });
+
+  it('have a comment for each pcs command', () => {
+    const uncommented = plainPlans.flatMap(({ plan }) => {
+      const lines = linesOf(textOf(plan, 'migrate.sh').split('\nexit # ')[0] ?? '');
+      const isCommented = (index: number) =>
+        lines[index]?.includes(' # ') || lines[index - 1]?.startsWith('# ');
+      return lines.filter((line, index) => line.startsWith('pcs ') && !isCommented(index));
+    });
+    expect(uncommented).toEqual([]);
+  });
+
+  it('contain no Python and redefine no command', () => {
+    const pattern = /^import |python3? -|^(?:pcs|ssh|systemctl|ip|cibadmin)\(\)/m;
+    const offending = plainPlans.filter(({ plan }) => pattern.test(oneFileOf(plan)));
+    expect(offending.map(({ name }) => name)).toEqual([]);
+  });
+
+  it('have only VIPs whose start step 5 recognises by the id', () => {
+    const ids = plainPlans.flatMap(({ plan }) => contentsOf(plan).addresses.map(({ resource }) => resource));
+    expect(ids.filter((id) => !id.startsWith('vip-'))).toEqual([]);
+  });
+
+  it('have a report that names no option and no step of the full scripts', () => {
+    const pattern =
+      /.*(?:--(?:step|dry-run|drill|brief|without|install|accept-\w+|yes|\w+-cluster)\b|preflight|kp2pcm\/cluster).*/g;
+    const named = plainPlans.flatMap(({ plan }) => textOf(plan, 'MIGRATION.md').match(pattern) ?? []);
+    expect([...new Set(named)]).toEqual([]);
+  });
+});
+
+describe('--plain', () => {
+  it('changes nothing in the plan but the key plain', () => {
+    const { plain: isPlain, ...rest } = pair;
+    expect([isPlain, rest]).toEqual([true, planNodes(vrrpPair(), { agents: 'standard' }).plan]);
+  });
+
+  it('names the line of keepalived.conf above the command that comes from it', () => {
+    expect(textOf(pair, 'migrate.sh')).toMatch(
+      /\(lb1\.conf:6, lb2\.conf:6\)\npcs -f new\.xml resource create vip-/,
+    );
+  });
+
+  it('takes assumed node names as arguments', () => {
+    expect(textOf(fromOneFile, 'migrate.sh')).toMatch(/^NODE1=\$1 #.*\nNODE2=\$2 #/m);
+    expect(textOf(fromOneFile, 'MIGRATION.md')).toContain('bash migrate.sh NODE1 NODE2');
+  });
+
+  const virtualServer =
+    'virtual_server 192.0.2.1 80 {\nlb_algo rr\nlb_kind DR\nprotocol TCP\nreal_server 192.0.2.9 80 {\n}\n}\n';
+  it.each([
+    ['192.0.2.1, which has use_vmac', { lines: 'use_vmac' }],
+    ['a load balancer (virtual_server)', { before: virtualServer }],
+    ['192.0.2.1 on lo', { addresses: ['192.0.2.1/32 dev lo'] }],
+    ['a notify FIFO', { before: 'global_defs {\nvrrp_notify_fifo /run/fifo\n}\n' }],
+    ['vip-192.0.2.1', { addresses: ['192.0.2.1/24 scope link'] }],
+  ])('refuses %s, with the place and the way to the full scripts', (what, instance) => {
+    const { plan, diagnostics } = translateNodes(vrrpPair(instance), plain);
+    expect(plan).toBeUndefined();
+    expect(diagnostics).toMatchObject([
+      {
+        code: 'KP520',
+        summary: `--plain cannot migrate ${what}`,
+        at: { file: 'lb1.conf' },
+        help: expect.stringContaining('leave out --plain'),
+      },
+    ]);
+  });
+});

@@ -1,0 +1,36 @@
+// npm run plain-share: counts the plans of the configurations in KP2PCM_CORPUS that --plain can write, by the class
+// that manifest.json gives the files, and prints the reasons for the others.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import { translate } from '../../src/translate.ts';
+import { corpusCases, corpusFolder } from '../corpus.ts';
+
+interface Manifest {
+  readonly entries: readonly { readonly file: string; readonly source_class: string }[];
+}
+
+function printShares(folder: string): void {
+  const { entries } = JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8')) as Manifest;
+  const classes = new Map(entries.map((entry) => [entry.file, entry.source_class]));
+  // A file that is read for several nodes is in the list more than once, and counts once.
+  const results = corpusCases.flatMap(({ name, files, input }) => {
+    const full = name.includes('@') ? undefined : translate(input).plan;
+    if (!full) return [];
+    const { plan, diagnostics } = translate({ ...input, options: { plain: true } });
+    const kind = `${classes.get(files[0] ?? '') ?? 'no class'}, ${full.balancers ? 'with' : 'without'} a virtual server`;
+    const isWritten = plan !== undefined && emitArtefacts(plan).length > 0;
+    return [{ name, kind, isWritten, reasons: diagnostics.map(({ summary }) => summary).join('; ') }];
+  });
+  for (const [kind, own] of groupedBy(results, ({ kind }) => kind)) {
+    const refused = own.filter(({ isWritten }) => !isWritten);
+    console.log(`${kind}: ${own.length - refused.length} of ${own.length}`);
+    for (const { name, reasons } of refused) console.log(`  ${name}: ${reasons}`);
+  }
+}
+
+if (corpusFolder === undefined) {
+  console.error('KP2PCM_CORPUS=DIRECTORY names the configurations; test/corpus.ts tells how it is laid out.');
+  process.exitCode = 2;
+} else printShares(corpusFolder);
