@@ -250,7 +250,6 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     const refused = [
       { ip: '' },
       { ip: '192.0.2.10;dev' },
-      { nic: '' },
       { nic: '../all' },
       { cidr_netmask: '33' },
       { cidr_netmask: '255.255.255.0' },
@@ -267,7 +266,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
       expect({ wrong, status, log }).toEqual({
         wrong,
         status: notConfigured,
-        log: expect.stringMatching(/^IPaddr2\(ip-VI_1\): /),
+        log: expect.stringMatching(/^ocf-exit-reason:./),
       });
       const answers = ['start', 'stop'].map((action) => call(host, action, parameters).status);
       expect({ wrong, answers }).toEqual({ wrong, answers: [notConfigured, success] });

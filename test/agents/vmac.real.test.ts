@@ -190,7 +190,6 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
       { mac: '' },
       { interface: '../all' },
       { interface: 'sixteen-letters1' },
-      { base: '' },
       { families: 'ipx' },
     ];
     for (const wrong of refused) {
@@ -198,6 +197,12 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
       const answers = ['validate-all', 'start', 'stop'].map(answer);
       expect({ wrong, answers }).toEqual({ wrong, answers: [notConfigured, notConfigured, success] });
     }
+  });
+
+  it('is stopped, and cannot start, only on a node for which no rule sets its base', async () => {
+    const host = await openHost();
+    const answer = (action: string) => call(host, action, { ...parameters, base: '' }).status;
+    expect(['monitor', 'start', 'stop'].map(answer)).toEqual([7, 5, success]);
   });
 
   it.skipIf(!requireTool('ocf-tester'))('passes ocf-tester', async () => {

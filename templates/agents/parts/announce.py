@@ -1,12 +1,17 @@
 import contextlib, os, socket, struct, sys, time
 
+ARPHRD_ETHER = 1
+
 def read(path):
     with open(path) as file:
         return file.read().strip()
 
 def frames(address, interface):
     wire.bind((interface, 0))
-    mac = wire.getsockname()[4]
+    hardware_type, mac = wire.getsockname()[3:5]
+    # InfiniBand and tunnels do not carry Ethernet frames.
+    if hardware_type != ARPHRD_ETHER:
+        return
     everyone = b"\xff" * 6
     if ":" not in address:
         ip = socket.inet_aton(address)

@@ -120,8 +120,19 @@ refuse() { # STATUS WHY
   exit "$1"
 }
 
+# Pacemaker probes every node, also one for which no rule sets a parameter. OCF_ERR_CONFIGURED there would stop the resource in
+# the whole cluster.
 invalid() { # WHY
+  if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   refuse "$OCF_ERR_CONFIGURED" "$1"
+}
+
+# A rule sets this parameter for each node. Where it is missing, only this node cannot run the resource.
+missing_on_this_node() { # PARAMETER
+  case $action in
+    start | migrate_from) refuse "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
+    *) invalid "the parameter $1 has no value for this node" ;;
+  esac
 }
 
 need() { # PROGRAM ...
@@ -165,6 +176,8 @@ lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
   flock -w 10 9 || say 'the lock is held by somebody else for too long'
+  # SELinux confines ip, and would log the descriptors of locks that it inherits.
+  ip() { command ip "$@" 8>&- 9>&-; }
 }
 
 is_started() {
