@@ -104,6 +104,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     for (const _ of [1, 2]) expect(clone('monitor', scripts).status).toBe(0);
     for (const _ of [1, 2]) member('start');
     for (const _ of [1, 2]) expect(member('monitor').status).toBe(0);
+    recorded(4);
     for (const _ of [1, 2]) member('stop');
     expectChanges('BACKUP', 'MASTER', 'BACKUP');
   });
@@ -118,6 +119,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     setAttribute('kp_chk', '0');
     clone('monitor', scripts);
     member('start');
+    recorded(8);
     setAttribute('kp_link_eth0', '0');
     // The group is still here: it is Pacemaker that takes it away.
     clone('monitor', scripts);
@@ -305,6 +307,7 @@ describe('the agent ocf:kp2pcm:notify', () => {
     const parameters = { name: '\'VI "1"\'', priority: '150', fifo: joinArguments([one, two]) };
     clone('start', parameters);
     member('start');
+    recorded(2);
     member('stop');
     expect(recorded(3)).toEqual([
       'INSTANCE "VI "1"" BACKUP 150',

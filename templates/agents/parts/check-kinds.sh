@@ -22,7 +22,7 @@ check_command() {
 run_command() { # COMMAND ARGUMENT ...
   read_clock
   started_at=$now
-  (exec_script "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" 9>&-
+  (exec_script check "timeout -k 2 ${OCF_RESKEY_timeout:-10}" "$@") 3>"$run_file" 9>&-
   status=$?
   read -r process_group problem <"$run_file"
   case $status in 124 | 137) ;; *) return ;; esac

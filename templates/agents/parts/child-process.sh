@@ -37,11 +37,15 @@ find_signal_option() {
 }
 
 # This shell code runs as the script's user and replaces itself with the script. It writes to descriptor 3 the pid of its
-# parent, and then the problem if it cannot start the script. A shell would run a file without `#!` by itself. Keepalived does
-# that only if it was built with libmagic, which Debian's is not.
+# parent, and then the problem if it cannot start the script; in the background it logs the problem.
+# A shell would run a file without `#!` by itself. Keepalived does that only if it was built with libmagic, unlike Debian's.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
-give_up() { echo "$1" >&3; exit 127; }
+give_up() {
+  if [ "$0" = background ]; then logger -t kp2pcm -- "$2: $kp_script"; else echo "$1" >&3; fi
+  exit 127
+}
+kp_script=$1
 printf "%s " "$PPID" >&3
 if [ -r /etc/kp2pcm/environment ]; then set -a; . /etc/kp2pcm/environment; set +a; fi
 kp_file=$1
@@ -52,7 +56,7 @@ case $1 in */*) ;; *)
   done
   unset IFS ;;
 esac
-if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing; fi
+if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing "not there or not executable"; fi
 if [ -r "$kp_file" ]; then
   IFS= read -r kp_line <"$kp_file"
   case $kp_line in
@@ -60,30 +64,30 @@ if [ -r "$kp_file" ]; then
     "#!"*) read -r kp_interpreter kp_line <<END
 ${kp_line#??}
 END
-      [ -x "$kp_interpreter" ] || give_up unrunnable ;;
-    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable ;;
+      [ -x "$kp_interpreter" ] || give_up unrunnable "not run, as in Keepalived, because it has no valid #! line" ;;
+    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable "not run, as in Keepalived, because it has no valid #! line" ;;
   esac
 fi
 exec "$@" 3>&-'
 
 # Replaces this process with the script: in /, with Keepalived's umask, as its user with one group only, and with no
 # variable of Pacemaker or of an administrator's shell. WRAPPER is the words of a command that gives it a process group.
-exec_script() { # WRAPPER COMMAND ARGUMENT ...
-  wrapper=$1
-  shift
+exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
+  purpose=$1 wrapper=$2
+  shift 2
   if [ "$run_uid:$run_gid" != 0:0 ] && [ "$(id -u)" -eq 0 ]; then
     wrapper="$wrapper setpriv --reuid $run_uid --regid $run_gid --groups $run_gid --"
   fi
   cd / || exit
   umask "$script_umask"
   # shellcheck disable=SC2086 # lists of words
-  exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" kp2pcm "$@"
+  exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" "$purpose" "$@"
 }
 
 # The same for a script whose result does not matter.
 run_as_child() { # COMMAND ARGUMENT ...
   signal_option=$(find_signal_option)
-  exec_script setsid "$@" 3>/dev/null
+  exec_script background setsid "$@" 3>/dev/null
 }
 
 # For `tries` tenths of a second at most, or times `pause_s`. `sleep` also lets the shell collect the children that have ended.
