@@ -1,6 +1,7 @@
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { readAnnouncement } from './instances/announcement.ts';
 import { readScriptCall, readUser, type ScriptUser } from './tracking/vrrp-script.ts';
+import { readUmask } from './umask.ts';
 import {
   argumentOf,
   argumentsOf,
@@ -71,6 +72,7 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
     vmacPrefix: { value: vmacPrefix ? argumentOf(vmacPrefix) : 'vrrp', from: vmacPrefix },
     notifyFifo: readFifo(globals, 'notify_fifo', log),
     vrrpNotifyFifo: readFifo(globals, 'vrrp_notify_fifo', log),
+    umask: readUmask(globals, log),
     startupScript: readTimedScript(globals, 'startup_script', log),
     shutdownScript: readTimedScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,

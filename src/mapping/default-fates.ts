@@ -111,7 +111,7 @@ global_defs: config_save_dir tmp_config_directory
 global_defs: reload_check_config reload_time_file reload_repeat reload_file
     not-needed: It controlled reloads of keepalived.conf. The cluster is changed with pcs, which checks each change and applies it at once.
 global_defs: umask
-    not-needed: It set the permissions of files that Keepalived creates. It creates none after the migration.
+    equivalent: Scripts inherited this umask. The kp2pcm agents give it to checks, notify scripts and readers of FIFOs; startup_script and shutdown_script get the umask of pacemaker.service.
 global_defs: random_seed
     not-needed: It made the random numbers of \${_RANDOM} repeatable. The translation has read the configuration already.
 global_defs: include_check

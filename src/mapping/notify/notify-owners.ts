@@ -9,6 +9,7 @@ import type {
 import type { Constraint } from '../../plan/plan.ts';
 import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
 import { joinArguments, nodeWords } from '../script-arguments.ts';
+import { formatUmask } from '../script-umask.ts';
 
 /** What one node configures for an instance or a sync group: its notify scripts and mail. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {
@@ -122,6 +123,14 @@ export function notifyParameters(
       node,
       configured: [...rules.flatMap((rule) => ruleWords(rule, node)), ...serviceRules],
     })),
+  );
+  words['umask'] = nodeWords(
+    cluster.configurations
+      .filter(({ node }) => group.nodes.includes(node))
+      .map((configuration) => ({
+        node: configuration.node,
+        configured: [formatUmask(configuration) ?? []].flat(),
+      })),
   );
   words['fifo'] = nodeWords(fifoPaths(cluster, group.nodes));
   return Object.fromEntries(

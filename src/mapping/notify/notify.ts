@@ -23,6 +23,7 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
+import { formatUmask } from '../script-umask.ts';
 import { watchServices } from '../services/services-for-notify.ts';
 import {
   accountWords,
@@ -184,6 +185,7 @@ function configuredFifos(configuration: NodeConfiguration) {
       owner: joinArguments(accountWords(user)),
       script: joinArguments(script?.argv ?? []),
       script_user: joinArguments(accountWords(script?.user)),
+      umask: (script && formatUmask(configuration)) ?? '',
     };
     const given = Object.entries(attributes).filter(([, value]) => value !== '');
     const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;

@@ -18,6 +18,7 @@ import { pacemakerFindings } from '../findings.ts';
 import { basesOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
+import { formatUmask } from '../script-umask.ts';
 import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 import {
@@ -45,14 +46,14 @@ function formatInterval(intervalMs: number): string {
   return intervalMs % 1000 === 0 ? `${intervalMs / 1000}s` : `${Math.ceil(intervalMs)}ms`;
 }
 
-const scripts: CheckKind<VrrpScript> = {
+const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> = {
   rule: 'track-script',
   sentence:
     'a vrrp_script becomes a cloned agent that runs it and sets a node attribute; its weight becomes a location rule',
   kind: 'script',
   checksIn: ({ checks }) => checks.scripts,
-  definedIn: ({ scripts }) => scripts,
-  agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user }, attribute) => ({
+  definedIn: (node) => node.scripts.map((script) => ({ ...script, umask: formatUmask(node) })),
+  agent: ({ name, argv, intervalMs, timeoutMs, rise, fall, user, umask }, attribute) => ({
     agent: 'ocf:kp2pcm:track',
     attributes: {
       command: joinArguments(argv),
@@ -61,6 +62,7 @@ const scripts: CheckKind<VrrpScript> = {
       fall: String(fall),
       timeout: String(timeoutMs / 1000),
       ...user,
+      ...(umask && { umask }),
     },
     operations: formatInterval(intervalMs),
     meta: retriedAfterFailure,

@@ -1,0 +1,48 @@
+import { entryIn } from '../../grammar/source/grouped.ts';
+import { isAtLeast, type Release } from '../../grammar/source/release.ts';
+import { argumentsOf, type BlockContent, type BoundDirective } from './words/bound-directive.ts';
+import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
+
+/** Keepalived's umask from 2.0.11 on, and the default of the agents. */
+export const usualUmask = 0o177;
+
+/** Reads the umask of the Keepalived process, which its scripts inherit. */
+export function readUmask(globals: BlockContent, log: ReadingLog): Setting<number> {
+  return log.last(globals, 'umask', defaultUmaskOf(log.release), readUmaskLine);
+}
+
+/** Source: keepalived/core/main.c of these releases. */
+function defaultUmaskOf(release: Release): number {
+  if (isAtLeast(release, '2.0.11')) return usualUmask;
+  return isAtLeast(release, '2.0.9') ? 0o022 : 0;
+}
+
+const bitsByName: Readonly<Record<string, number>> = {
+  IRUSR: 0o400,
+  IWUSR: 0o200,
+  IXUSR: 0o100,
+  IRGRP: 0o040,
+  IWGRP: 0o020,
+  IXGRP: 0o010,
+  IROTH: 0o004,
+  IWOTH: 0o002,
+  IXOTH: 0o001,
+};
+
+/** Source: umask_handler in global_parser.c. It reads a number as C does, so `22` is decimal. */
+function readUmaskLine(line: BoundDirective): Reading<number> {
+  const words = argumentsOf(line);
+  const [first = ''] = words;
+  if (/^\d/.test(first)) {
+    const isNumber = words.length === 1 && /^(?:0[0-7]*|0x[\da-f]+|[1-9]\d*)$/i.test(first);
+    const value = Number(first.replace(/^0(?=\d)/, '0o'));
+    return isNumber && value <= 0o777 ? { value } : { problem: 'it is not one number from 0 to 0777' };
+  }
+  let value = 0;
+  for (const name of words.join(' ').split('|')) {
+    const bit = entryIn(bitsByName, name.trim());
+    if (bit === undefined) return { problem: 'it is not a list of bits such as IWGRP | IWOTH' };
+    value |= bit;
+  }
+  return { value };
+}

@@ -1,0 +1,59 @@
+import { describe, expect, it } from 'vitest';
+import { contentsOf } from '../../src/plan/contents.ts';
+import type { TranslateOptions } from '../../src/translation.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
+
+/** A node with a check, a notify script and a FIFO that has a reader. */
+function nodeWith(globalLine: string, priority: number): string {
+  const before = `global_defs {\n${globalLine}\nnotify_fifo /run/a.fifo\nnotify_fifo_script /bin/reader\n}
+vrrp_script chk {\nscript /bin/chk\n}\n`;
+  return vrrpInstance({ before, priority, lines: ['track_script {\nchk\n}', 'notify /bin/tell'] });
+}
+
+/** The umask of each resource that runs scripts. */
+function umasksOf(lb1: string, lb2 = lb1, options: TranslateOptions = {}) {
+  const { plan } = planNodes({ lb1: nodeWith(lb1, 150), lb2: nodeWith(lb2, 100) }, options);
+  const running = contentsOf(plan).primitives.filter(({ id }) => /^(?:check|notify|fifo)-/.test(id));
+  return running.map(({ attributes }) => attributes['umask']);
+}
+
+describe('the umask of scripts', () => {
+  it.each([
+    ['', undefined],
+    ['umask 0177', undefined],
+    ['umask 022', '0022'],
+    ['umask 22', '0026'],
+    ['umask 0x12', '0022'],
+    ['umask 0', '0000'],
+    ['umask IWGRP | IWOTH|IROTH', '0026'],
+    ['umask 077\numask 027', '0027'],
+    ['umask 027\numask 089', '0027'],
+    ['umask 01000', undefined],
+    ['umask IWGRP IWOTH', undefined],
+  ])('is for %j: %s', (line, umask) => {
+    expect(umasksOf(line)).toEqual([umask, umask, umask]);
+  });
+
+  it.each([
+    ['2.0.7', '0000'],
+    ['2.0.10', '0022'],
+    ['2.0.19', undefined],
+  ] as const)('is by default that of Keepalived %s', (release, umask) => {
+    expect(umasksOf('', '', { keepalived: release })[0]).toBe(umask);
+  });
+
+  it('may differ between the nodes', () => {
+    expect(umasksOf('umask 022', 'umask 027')).toEqual(['0022', '0027', '0022 @lb2 0027', '0022', '0027']);
+  });
+});
+
+it.each([
+  ['standard', ['vip', 'track']],
+  ['fast', ['vip', 'track', 'watcher.py']],
+] as const)('a %s plan with a check and a VIP with a scope installs %j', (agents, names) => {
+  const before = 'vrrp_script chk {\nscript /bin/chk\n}\n';
+  const pair = vrrpPair({ before, lines: 'track_script {\nchk\n}', addresses: ['192.0.2.1/24 scope link'] });
+  const { files } = planNodes(pair, { agents }).plan;
+  expect(files.map(({ path }) => path.split('/').at(-1))).toEqual(names);
+});
