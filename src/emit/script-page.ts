@@ -1,7 +1,8 @@
 import { agentText } from '../../templates/agents/index.ts';
+import { profileOf } from '../plan/contents.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
-import { visibleLine } from '../shell/quote-text.ts';
+import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
 import { breakCommand, isLiteral, nodeWords, type ScriptCommand } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
@@ -22,8 +23,12 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
     planId,
     sources: visibleLine(plan.sources.join(', ')),
     decisions: decisionsOf(plan).map((text) => wrapText(visibleLine(`- ${text}`), width, '  ')),
+    installs: describeInstalledFiles(files),
+    scores: wrapText(visibleLine(explainScores(plan)), width),
     variables: nodeVariables(plan),
+    assumed: listAssumedNodes(plan),
     nodes: nodes.map(({ name }) => word(name)),
+    profile: profileOf(plan),
     clusterName: cluster.name,
     tokenMs: `${cluster.tokenMs}`,
     failover: secondsInWords(cluster.failoverMs),
@@ -61,6 +66,10 @@ export function viewOf(commands: readonly ScriptCommand[]) {
 
 /** Editable variables at the head of the scripts, for names that are assumed. */
 export function nodeVariables({ nodes }: Plan) {
+  // shfmt aligns the comments of neighbouring lines.
+  const lengthOf = (name: string, variable?: string) =>
+    variable ? `${variable}${quoteText(name)}`.length : 0;
+  const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
   return nodes.flatMap(({ name, variable, file, addresses }) => {
     if (variable === undefined) return [];
     const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
@@ -69,10 +78,48 @@ export function nodeVariables({ nodes }: Plan) {
       {
         name: variable,
         value: name,
+        padding: ' '.repeat(longest - lengthOf(name, variable)),
         comment: visibleLine(`assumed: what uname -n prints on ${whose}${known}`),
       },
     ];
   });
+}
+
+/** For each assumed name: its variable, and a clue by which templates/scripts/assumed-names.sh recognises the node. */
+function listAssumedNodes({ nodes, instances }: Plan): string[] {
+  const [first] = instances;
+  const [instance = ''] = first?.instances ?? [];
+  return nodes.flatMap(({ name, variable, addresses: [address] }) => {
+    if (variable === undefined) return [];
+    if (address !== undefined) return [`${variable} address ${address}`];
+    const priority = first?.nodes.find(({ node }) => node === name)?.priority;
+    const isUsable = priority !== undefined && /^[\w.:-]+$/.test(instance);
+    return [isUsable ? `${variable} priority ${instance} ${priority}` : variable];
+  });
+}
+
+function describeInstalledFiles(files: readonly PlanFile[]): string {
+  const kinds = [
+    ...(files.some(isAgent) ? ["kp2pcm's agents (listed below)"] : []),
+    ...(files.every(isAgent) ? [] : ['the files in install_plan_files() below']),
+  ];
+  return kinds.length > 0 ? kinds.join(' and ') : 'no agents, and packages only with --install';
+}
+
+/** Explains how the location scores of the first group are made. Another priority does not change the text. */
+function explainScores({ instances }: Plan): string {
+  const rule = 'The node with the highest total score runs the group.';
+  const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
+  const known = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
+    priority === undefined ? [] : [score - priority],
+  );
+  const [added = 0] = known;
+  const reason =
+    'keeps the total above zero when failed checks lower it, because Pacemaker bans a node below zero';
+  if (added % 1000 !== 0 || known.some((other) => other !== added))
+    return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
+  if (added === 0) return `${start}. ${rule}`;
+  return `${start} plus ${added}: ${added + 150} stands for priority 150. The ${added} ${reason}. ${rule}`;
 }
 
 /** What an administrator has to accept or do before the first run, in a line or two each; MIGRATION.md has the rest. */

@@ -32,6 +32,10 @@ const hasNotifyScripts = (plan: Plan) =>
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
 
+/** Each start of pcs takes about half a second. For a few commands that is not worth a program that saves it. */
+const hasManyCommands = ({ commands }: Plan) =>
+  commands.filter(({ step }) => step === 'configure').length > 10;
+
 /** In the order in which they stand in a script. Those of the second half add to lists that the first half has begun. */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
@@ -52,10 +56,11 @@ const parts: readonly Part[] = [
   { name: 'cluster', in: ['migrate.sh'] },
   { name: 'configure', in: ['migrate.sh'] },
   { name: 'merge-plans', in: ['migrate.sh'] },
-  { name: 'run-commands', in: ['migrate.sh'] },
+  { name: 'run-commands', in: ['migrate.sh'], when: hasManyCommands },
   { name: 'change', in: ['migrate.sh'] },
   { name: 'cutover', in: ['migrate.sh'] },
   { name: 'leave-cluster', in: ['rollback.sh'] },
+  { name: 'write-scripts', in: ['migrate.sh'] },
   { name: 'migrate', in: ['migrate.sh'] },
   { name: 'backup', in: ['backup.sh'] },
   { name: 'rollback', in: ['rollback.sh'] },
@@ -84,6 +89,11 @@ const parts: readonly Part[] = [
     in: ['migrate.sh'],
     when: (plan) => contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
+  { name: 'assumed-names', in: all, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'address-lists', in: running, when: usesAgent(/^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses)$/) },
+  { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
+  { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },
+  { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
   { name: 'followed', in: changing, when: ({ followed = [] }) => followed.length > 0 },

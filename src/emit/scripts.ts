@@ -1,10 +1,11 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import { scriptParts } from '../../templates/scripts/index.ts';
+import type { PartName } from '../../templates/scripts/index.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
 import { describeBuild, thisBuild } from './build-identity.ts';
+import { carryScript, formatPart, formatSection, lastLines, type Script } from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
 import { isAgent, planPage } from './script-page.ts';
@@ -37,24 +38,51 @@ export function emitScripts(
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
   const page = planPage(plan, pcs);
-  const agents = plan.files.filter(isAgent);
+  const carried = (['rollback.sh', 'check.sh'] as const).filter(
+    (name) => names.includes(name) || names.includes('migrate.sh'),
+  );
+  const laidOut = new Map<ScriptName, Script>(
+    carried.map((name) => [name, layOutScript(name, page, partsOf(plan, name))]),
+  );
   return names.map((name) => {
-    const own = partsOf(plan, name);
-    const installed = name === 'migrate.sh' ? agents : [];
-    const fixed = [
-      ...own.map((part) => scriptParts[part]),
-      ...(installed.length > 0 ? [installing(installed)] : []),
-      'collect_node_functions\nmain "$@"\n',
-    ].join('\n');
-    const titles = [...own, ...installed.map(({ path }) => `agent ${path.split('/').at(-1)}`)];
-    const view = {
-      ...page,
-      version: describeBuild(thisBuild),
-      parts: wrapText(titles.join(', '), 112),
-      sum: sumOf(fixed),
-    };
-    return { name, text: renderTemplate(name, view) + fixed, executable: true };
+    const parts = partsOf(plan, name);
+    const more = name === 'migrate.sh' ? listSectionsOfMigrate(plan, parts, [...laidOut.values()]) : [];
+    const script = laidOut.get(name) ?? layOutScript(name, page, parts, more);
+    return { name, text: script.page + script.fixed, executable: true };
   });
+}
+
+/** A piece of a script below its first page, with its titles for the table of contents. */
+interface Section {
+  readonly titles: readonly string[];
+  readonly text: string;
+}
+
+function layOutScript(
+  name: ScriptName,
+  page: ReturnType<typeof planPage>,
+  parts: readonly PartName[],
+  more: readonly Section[] = [],
+): Script {
+  const fixed = [...parts.map(formatPart), ...more.map(({ text }) => text), lastLines].join('');
+  const titles = [...parts, ...more.flatMap((section) => section.titles)];
+  const view = {
+    ...page,
+    version: describeBuild(thisBuild),
+    parts: wrapText(titles.join(', '), 112),
+    sum: sumOf(fixed),
+  };
+  return { name, page: renderTemplate(name, view), parts, fixed };
+}
+
+/** What migrate.sh has after its own parts: the agents that it installs, and the scripts that it writes. */
+function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: readonly Script[]): Section[] {
+  const agents = plan.files.filter(isAgent);
+  const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
+  return [
+    ...(agents.length > 0 ? [{ titles, text: formatSection('agents', installing(agents)) }] : []),
+    ...others.map((script) => ({ titles: [`text of ${script.name}`], text: carryScript(script, parts) })),
+  ];
 }
 
 /** The function that installs the agents, each as it is. */

@@ -59,9 +59,29 @@ show_change() {
     { diff -U 0 <(plan_of "$WORK_DIR/scripts/rollback.sh") <(plan_of "$0") || true; } | sed -n 's/^[-+] /&/p'
   fi
   if made_here; then dry_run=yes compare_token; fi
+  tell_profile
   say "What becomes of the addresses:"
   tell_addresses
   stop_at_problems "The cluster is as it was."
+}
+
+# Releases before 0.3.0 name no profile in their scripts. Their clusters with agents of kp2pcm are of the fast one.
+find_earlier_profile() {
+  if sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep .; then
+    return 0
+  elif grep -qs 'provider="kp2pcm"' "$WORK_DIR/new.xml" && ! grep -q '"ethmonitor_' "$WORK_DIR/new.xml"; then
+    echo fast
+  else
+    echo standard
+  fi
+}
+
+tell_profile() {
+  local profile
+  profile=$(find_earlier_profile)
+  if [[ $profile == "$AGENTS" ]]; then return 0; fi
+  warn "The cluster has the $profile profile, and this script converts it to the $AGENTS profile. To keep the profile," \
+    "stop here and translate again with: kp2pcm --agents $profile"
 }
 
 plan_of() { # SCRIPT
@@ -108,15 +128,14 @@ compare_with_cluster() {
 # Where each address is now and where it will be, by Pacemaker's own simulation. One that would be lost stops the
 # change.
 tell_addresses() {
-  local resource id now later why cost stay='' actions node joining=()
+  local resource id now later why cost stay='' actions node value joining=()
   for node in ${cluster[missing]}; do joining+=(--node-up "$node"); done
   actions=$(crm_simulate --simulate --xml-file "$scratch/first.xml" "${joining[@]}" --save-output "$scratch/after.xml")
   # A node that joins soon has the results of its checks.
   for node in ${cluster[missing]}; do
     for id in ${plan[watched]}; do
-      if [[ $id == kp_* ]]; then
-        CIB_file=$scratch/after.xml crm_attribute --node "$node" --name "$id" --update 0 --lifetime reboot || true
-      fi
+      case $id in kp_*) value=0 ;; ethmonitor_*) value=1 ;; *) continue ;; esac
+      CIB_file=$scratch/after.xml crm_attribute --node "$node" --name "$id" --update "$value" --lifetime reboot || true
     done
   done
   CIB_file=$scratch/after.xml cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
@@ -162,8 +181,11 @@ push_change() {
   share_notes
   if declare -F adopt_states >/dev/null; then adopt_states; fi
   if [[ -n $taken_over ]] || in_maintenance; then hold_still; fi
+  if declare -F adopt_routes >/dev/null; then adopt_routes; fi
   give_cluster first
   if in_maintenance; then
+    # shellcheck disable=SC2086 # ids
+    run on_each "${nodes[*]}" node_forget_agent_states $taken_over $remembered
     # shellcheck disable=SC2086 # ids
     run node_forget_resources $taken_over $remembered "${moving_groups[@]}"
     remove_leftovers in-place

@@ -18,7 +18,7 @@ end_standby() {
 }
 
 drill_node() { # NODE
-  local key group first place text wanted left running=' '
+  local key group first place text wanted running=' '
   local -A went_to=()
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
@@ -45,14 +45,7 @@ drill_node() { # NODE
     first=${plan["members $group"]%%[ /]*}
     wanted=$1
     if [[ -n ${plan["stays $group"]:-} ]]; then wanted=${went_to[$group]}; fi
-    if [[ -n ${plan["delay $group"]:-} && $(best_of "$group") == "$1" ]]; then
-      say "$1 takes $group back after up to ${plan["delay $group"]} s (preempt_delay)."
-      for ((left = ${plan["delay $group"]} + 30; left > 0; left -= 2)); do
-        read_cluster "$this_node"
-        if [[ ${pacemaker["runs $first"]:-} == "$1" ]]; then break; fi
-        sleep 2
-      done
-    fi
+    if [[ -n ${plan["delay $group"]:-} ]]; then wait_for_failback "$group" "$1"; fi
     place=${pacemaker["runs $first"]:-no node}
     text="$group went to ${went_to[$group]} and is on $place"
     judge "$text, as it should be" "$text, and should be on $wanted" test "$place" = "$wanted"
@@ -81,6 +74,18 @@ brief() {
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
+# The script of an earlier plan would report what a later plan has changed as faults.
+refuse_other_plan() {
+  local message
+  find_notes
+  message=$(describe_other_plan check.sh)
+  if [[ -z $message ]]; then return 0; fi
+  if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
+  echo "UNKNOWN - $message"
+  trap - EXIT
+  exit 3
+}
+
 main() {
   local node
   if [[ " $* " == *' --brief '* ]]; then
@@ -98,6 +103,7 @@ main() {
   read_places
   find_this_node
   find_reachable_nodes
+  refuse_other_plan
   if ((${#reachable_nodes[@]} < ${#nodes[@]})); then bad "not every node answers"; fi
   if [[ ${option[brief]:-} == yes ]]; then
     brief

@@ -34,10 +34,22 @@ run_python() { # OPTION...
   "${interpreter[@]}" "$@"
 }
 
+run_one_by_one() { # NUMBER-OF-WORDS PROGRAM WORD...
+  while (($# > 0)); do
+    env "${@:2:$1}" </dev/null || { echo "This has failed: ${*:2:$1}" && return 1; }
+    shift "$(($1 + 1))"
+  done
+}
+
 # 0.12 would rather have the condition of a rule in one argument, which 0.11 refuses.
 run_queued() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)" 2>&1 |
+  # Only plans with many commands have run_commands, which is faster.
+  if declare -F run_commands >/dev/null; then
+    printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
+  else
+    run_one_by_one "${queued[@]}"
+  fi 2>&1 |
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
@@ -96,14 +108,8 @@ plan_sum() {
 }
 
 check_new_configuration() { # FILE-AS-IT-WAS
-  local moves name
-  # The properties of a cluster that runs something else are not changed here.
-  for name in stonith-enabled fencing-enabled; do
-    if plans_fencing && [[ $(CIB_file=$NEW_CIB cluster_property "$name") == false ]]; then
-      die "Fencing is off in this cluster, and the plan has devices. The cluster has not been changed. Switch it on:" \
-        "pcs property set $name=true"
-    fi
-  done
+  local moves
+  if declare -F require_fencing >/dev/null; then require_fencing "$NEW_CIB"; fi
   die_unless_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(planned_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi

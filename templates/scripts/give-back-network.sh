@@ -14,16 +14,7 @@ forget_agents() {
           fi
         done
         ;;
-      ocf:heartbeat:Route)
-        words=(-4 "${parameter_of["$id destination"]}")
-        if [[ ${parameter_of["$id family"]:-} == ip6 ]]; then words[0]=-6; fi
-        for word in 'dev device' 'via gateway' 'src source' 'table table'; do
-          if [[ -n ${parameter_of["$id ${word#* }"]:-} ]]; then
-            words+=("${word% *}" "${parameter_of["$id ${word#* }"]}")
-          fi
-        done
-        run on_each "${reachable_nodes[*]}" node_mark_route "${words[@]}"
-        ;;
+      ocf:heartbeat:Route) mark_route "$id" ;;
     esac
   done
   run on_each "${reachable_nodes[*]}" node_forget_states "${fifos[@]}"
@@ -39,15 +30,6 @@ node_forget_states() { # FIFO-RESOURCE...
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi
   done
   rm -rf /run/resource-agents/kp2pcm-notify
-}
-
-# A route of ocf:heartbeat:Route gets Keepalived's protocol, 18, if it is there. Keepalived continues with what looks
-# like its own, and removes it one day. Next to another's it adds an IPv4 route of its own and leaves that one behind;
-# to IPv6 it adds none, and leaves it too (measured with 2.2.7).
-node_mark_route() { # FAMILY DESTINATION WORD...
-  if [[ -n $(ip "$1" route show to exact "${@:2}" proto boot 2>/dev/null) ]]; then
-    ip "$1" route change "${@:2}" proto 18
-  fi
 }
 
 # Keepalived continues with an interface that it finds. Without the agent's mark a later migration takes it for

@@ -1,6 +1,8 @@
+import addressLists from './address-lists.sh?raw';
 import addresses from './addresses.sh?raw';
 import adoptStates from './adopt-states.sh?raw';
 import allowMigrate from './allow-migrate.sh?raw';
+import assumedNames from './assumed-names.sh?raw';
 import backup from './backup.sh?raw';
 import balancers from './balancers.sh?raw';
 import change from './change.sh?raw';
@@ -12,6 +14,7 @@ import corosyncRestart from './corosync-restart.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
 import failover from './failover.sh?raw';
+import fencing from './fencing.sh?raw';
 import followed from './followed.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
@@ -28,10 +31,12 @@ import notes from './notes.sh?raw';
 import pacemaker from './pacemaker.sh?raw';
 import placeholders from './placeholders.sh?raw';
 import plan from './plan.sh?raw';
+import preemptDelay from './preempt-delay.sh?raw';
 import preflight from './preflight.sh?raw';
 import quietStart from './quiet-start.sh?raw';
 import removePlan from './remove-plan.sh?raw';
 import rollback from './rollback.sh?raw';
+import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
 import save from './save.sh?raw';
@@ -40,6 +45,7 @@ import services from './services.sh?raw';
 import tryScripts from './try-scripts.sh?raw';
 import virtualInterfaces from './virtual-interfaces.sh?raw';
 import watcher from './watcher.sh?raw';
+import writeScripts from './write-scripts.sh?raw';
 
 /** A program in Python becomes a function of the scripts. */
 function inPython(name: string, program: string): string {
@@ -48,9 +54,11 @@ function inPython(name: string, program: string): string {
 
 /** The fixed parts of the scripts, each a file of shell functions that is taken as it is. */
 export const scriptParts = {
+  'address-lists': addressLists,
   addresses,
   'adopt-states': adoptStates,
   'allow-migrate': allowMigrate,
+  'assumed-names': assumedNames,
   backup,
   balancers,
   change,
@@ -62,6 +70,7 @@ export const scriptParts = {
   cutover,
   daemons,
   failover,
+  fencing,
   followed,
   'give-back-network': giveBackNetwork,
   'ipv6-vips': ipv6Vips,
@@ -78,10 +87,12 @@ export const scriptParts = {
   pacemaker,
   placeholders,
   plan,
+  'preempt-delay': preemptDelay,
   preflight,
   'quiet-start': quietStart,
   'remove-plan': removePlan,
   rollback,
+  routes,
   run,
   'run-commands': inPython('run_commands', runCommands),
   save,
@@ -90,6 +101,7 @@ export const scriptParts = {
   'try-scripts': tryScripts,
   'virtual-interfaces': virtualInterfaces,
   watcher,
+  'write-scripts': writeScripts,
 } as const;
 
 export type PartName = keyof typeof scriptParts;

@@ -140,13 +140,8 @@ set_maintenance() {
       problem "What the cluster has stored on $node could not be changed: run this script again before it starts" \
         "there, which it does not do at boot any more."
   done
-  run on_each "${reachable_nodes[*]}" node_give_up_addresses
+  run on_each "${reachable_nodes[*]}" node_forget_agent_states '*'
   run on_each "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
-}
-
-# The agents remember what they have added, and would add it again.
-node_give_up_addresses() {
-  rm -f /run/resource-agents/{vip,IPaddr2,address,addresses}-*.state
 }
 
 # A node with the plan that is not in the cluster would take the addresses when it starts alone, or has taken them. The
@@ -181,7 +176,8 @@ leave_cluster() {
       # It fails when a node cannot be reached; the others must stop anyway.
       if [[ -n $control_node ]]; then
         end_moves
-        run on "$control_node" pcs cluster stop --all || run on_each "${reachable_nodes[*]}" pcs cluster stop --force
+        run on "$control_node" pcs cluster stop --all ||
+          run on_each "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_each "${reachable_nodes[*]}" pcs cluster disable
       # Where a part of the plan is gone, migrate.sh has to know whose maintenance mode it is.

@@ -8,8 +8,8 @@ since Pacemaker would start again what stands behind it. Prints
 
   say TEXT
   had FILE             the earlier plan
-  release ID...        Pacemaker must forget them, and not stop them: another resource or systemd takes over, or their
-                       stop would run notify scripts, or it has only found them and does not know how they were started
+  release ID...        Pacemaker must forget them, and not stop them: another resource, another agent or systemd takes
+                       over, or their stop would run notify scripts, or it does not know how they were started
   units NAME...        those that systemd takes over
   group NAME ADDRESS   an address that it has, and that runs: first those that it had before
 """
@@ -34,6 +34,11 @@ def held(resource):
         return set()
     values = [pair.get("value") for pair in resource.iter("nvpair") if pair.get("name") in ("ip", "addresses")]
     return {word.split("/")[0] for value in values for word in value.split()}
+
+
+def agents(configuration):
+    """The agent of each member of a group. With another one Pacemaker would stop the member and start it again."""
+    return {(one.get("id"), one.get("provider"), one.get("type")) for one in configuration.findall(".//group/primitive")}
 
 
 def homes(configuration):
@@ -190,6 +195,7 @@ def main(live, first, following, *plans):
 
     was, now, left = homes(before), homes(configuration), {one.get("id") for one in configuration.iter("primitive")}
     others = {one for address, (_, one) in was.items() if now.get(address, (None, one))[1] != one}
+    others |= {one for one, _, _ in agents(before) - agents(configuration) if one in left}
     found = {one.get("id") for one in cib.iter("lrm_rsc_op")
              if (one.get("operation"), one.get("rc-code")) == ("monitor", "0")}
     released = [one for one in before.iter("primitive") if one.get("id") in others

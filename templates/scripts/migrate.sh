@@ -1,6 +1,8 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # a directory for what is only compared
+# A change installs its agents before it asks, because pcs reads their metadata.
+has_unconfirmed_agents=no
 # Undoes what the cluster has at any moment. Scripts of earlier releases look elsewhere if they are not told.
 way_back="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
@@ -16,8 +18,8 @@ usage: bash migrate.sh [OPTION]...
   --cutover METHOD        has no effect: there is one method, which loses no packet
   --accept-moves          let Pacemaker move addresses after the cutover, as the scores say
   --accept-new-mac        continue although addresses leave the interface that Keepalived has made for them
-  --rollback FILE         the rollback.sh of this plan, if it is not next to this script
-  --no-rollback           begin the cutover without one
+  --rollback FILE         use this rollback script of the same plan, and write none beside this script
+  --no-rollback           write no rollback.sh beside this script, and begin the cutover even without one
   --help                  show this
 END
 }
@@ -34,6 +36,7 @@ ask_first() {
   fi
   if [[ -z ${cluster[state]} ]]; then find_cluster; fi
   if [[ $changing == yes ]] && { wanted cluster || wanted configure; }; then
+    if wanted prepare; then has_unconfirmed_agents=yes; fi
     show_change
     question+=" The cluster runs on while it is changed."
   elif wanted cutover; then
@@ -41,29 +44,34 @@ ask_first() {
     question+=" This takes about $((20 + ${#resources[@]} / 5)) seconds, and asks nothing more."
   fi
   if wanted cluster; then
+    tell_name_and_token
     read_password
     if [[ ${cluster[state]} == partial ]]; then question+=" ${cluster[text]}"; fi
   fi
   if [[ $question != *yet. ]]; then confirm "$question"; fi
+  has_unconfirmed_agents=no
 }
 
-# The rollback must be available before anything of Keepalived is stopped.
-check_rollback_script() {
-  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
-  if [[ ! -r $rollback_script ]]; then
-    problem "There is no $rollback_script. Name it with --rollback FILE, or say --no-rollback."
-  elif ! grep -qxF "PLAN_ID=$PLAN_ID" "$rollback_script"; then
-    problem "$rollback_script is of another plan than $PLAN_ID."
+# Says how an existing cluster differs from the one that the plan would create.
+tell_name_and_token() {
+  local name token
+  if [[ ${cluster[state]} != @(there|partial) ]]; then return 0; fi
+  read -r name token _ <<<"${says["${cluster[inside]%% *} marks"]}"
+  if [[ $name != "$CLUSTER_NAME" ]]; then say "The cluster keeps its name, $name. Only a new one is named $CLUSTER_NAME."; fi
+  if [[ $token != "$TOKEN" && $token != - ]] && made_here; then
+    warn "Corosync's token changes from $token ms to $TOKEN ms, and with it the failover time. To keep the token, stop" \
+      "here and translate again with this in kp2pcm.yaml: cluster: { token: ${token}ms }"
   fi
 }
 
-# The way back from here on, on every node.
+# Puts the scripts of this plan on every node. From here on its rollback.sh is the right one.
 note_plan() {
   local coming=$WORK_DIR/scripts.new
-  # This script may lie in one of the directories that go.
+  # This script may lie in one of the directories that go, so that comes first.
+  write_rollback_script
   rm -rf "$coming"
-  install -D -t "$coming" "$0" "$(dirname -- "$0")"/{backup,check}.sh 2>/dev/null || true
-  if grep -qsxF "PLAN_ID=$PLAN_ID" "$rollback_script"; then install "$rollback_script" "$coming/rollback.sh"; fi
+  mkdir "$coming"
+  find "$scratch/scripts" -type f -exec install -t "$coming" {} +
   # A plan that the cluster never had in whole, since its run was interrupted, is nothing to go back to.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
@@ -74,9 +82,12 @@ note_plan() {
   rm -rf "$WORK_DIR/scripts"
   mv "$coming" "$WORK_DIR/scripts"
   note plan "$PLAN_ID"
-  sort -u <(planned_places) <(cat "$WORK_DIR/places" 2>/dev/null || true) >"$WORK_DIR/places.new"
-  mv "$WORK_DIR/places.new" "$WORK_DIR/places"
+  if declare -F record_node_names >/dev/null; then record_node_names; fi
+  sort -u <(planned_places) <(print_recorded_places) >"$WORK_DIR/places.new"
+  mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
+  : >"$WORK_DIR/places"
   share_notes
+  check_rollback_on_nodes
 }
 
 assume_state() {
@@ -93,19 +104,26 @@ assume_state() {
   for group in "${moving_groups[@]}"; do set_owner "$group" "$(best_of "$group")"; done
 }
 
+clean_up() {
+  local status=$?
+  if [[ $has_unconfirmed_agents == yes ]]; then remove_unused_agents "$(find_earlier_profile)"; fi
+  if ((status != 0)); then warn "$advice"; fi
+  rm -rf "$scratch"
+}
+
 main() {
   local step asked=no
   parse_options "$@"
   check_words step "$all_steps"
-  rollback_script=${option[rollback]:-$(dirname -- "$0")/rollback.sh}
   read_plan
   for_each_command cluster note_cluster_command
   open_work_directory migrate
   scratch=$(mktemp -d)
-  trap 'if (($? != 0)); then warn "$advice"; fi; rm -rf "$scratch"' EXIT
+  trap clean_up EXIT
   trap 'exit 129' HUP
   trap 'exit 130' INT
   trap 'exit 143' TERM
+  gather_scripts
   find_this_node
   if [[ $dry_run == yes ]]; then
     assume_state
@@ -136,10 +154,13 @@ main() {
         if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then share_notes; else note_plan; fi
         on_each "${nodes[*]}" node_end_earlier_notes "$WORK_DIR" \
           "Leave the backup there: the cluster has another plan. Run $way_back"
+      else
+        say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node"
       fi
     fi
     say "== $step"
     "step_$step"
+    if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
   if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else say "Done."; fi
 }
@@ -188,10 +209,11 @@ install_file() { # PATH MODE [NODE]
 
 step_check() {
   if [[ $dry_run == yes ]]; then
-    say "+ bash check.sh"
+    say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then
     run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
     stop_at_problems "Pacemaker has the addresses."
+    if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
   else
     run_all "${hooks[place_checks]}"
     stop_at_problems "The cluster has the new plan, and not all of it is in place."

@@ -1,6 +1,6 @@
 # What the scripts know of the cluster and of each other, in WORK_DIR of every node.
 notes=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
-  before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold)
+  before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places)
 
 note() { # NAME [TEXT], which is written whole or not at all
   if [[ $dry_run == yes ]]; then return 0; fi
@@ -52,6 +52,15 @@ find_notes() {
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
     $2 > newest || $2 == newest && $1 == here { newest = $2; found = $0 }
     END { print found }' <<<"$said")
+}
+
+# If the cluster has another plan than this script, prints a message that names the right script. Needs find_notes.
+describe_other_plan() { # SCRIPT
+  local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
+  if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
+  if ! on "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi
+  echo "The cluster has the plan ${newest[plan]}, and this script is of $PLAN_ID. Nothing has been changed." \
+    "Run on ${newest[node]}: $command"
 }
 
 take_notes() {

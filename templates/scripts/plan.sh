@@ -84,25 +84,8 @@ note_command() { # PROGRAM WORD...
   esac
 }
 
-note_parameter() { parameter_of["$1 $2"]=$3; } # ID NAME VALUE
-
-# Addresses that share a resource are to the other parts a resource each, RESOURCE/ADDRESS.
-note_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
-  local entry id node interface
-  for entry in "${@:2}"; do
-    id=$1/${entry%%/*}
-    resources+=("$id")
-    plan["group $id"]=${plan["group $1"]}
-    parameter_of["$id ip"]=${entry%%/*}
-    entry=${entry#*/}
-    parameter_of["$id cidr_netmask"]=${entry%%\%*}
-    interface=${entry#*%}
-    for node in "${nodes[@]}"; do
-      if [[ $entry != *%* ]]; then interface=${parameter_of["$1 nic@$node"]:-${parameter_of["$1 nic"]:--}}; fi
-      parameter_of["$id nic@$node"]=${interface%%:*}
-    done
-  done
-}
+note_parameter() { parameter_of["$1 $2"]=$3; }               # ID NAME VALUE
+note_address() { resources+=("$1") && plan["group $1"]=$2; } # ADDRESS GROUP
 
 # An address that is link-local, on lo, or on several interfaces counts on its own alone, as ADDRESS%INTERFACE.
 note_addresses() {
@@ -150,7 +133,13 @@ read_places() {
     parameter_of["$key ip"]=$address
     keys+=("$key")
     former+=("$key")
-  done < <(planned_places && cat "$WORK_DIR/places" 2>/dev/null)
+  done < <(planned_places && print_recorded_places)
+}
+
+# The check.sh of earlier releases advises deleting every VIP in `places` that its own plan lacks, even a live one. So
+# that file stays empty, and the list is in `all-places`. Their rollback.sh ends the list by removing `places`.
+print_recorded_places() {
+  { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }
 
 include_former() { resources+=("${former[@]}"); }

@@ -68,3 +68,32 @@ remove_plan() { # NODE
   run on "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }
+
+# The agents of kp2pcm record the VIPs and routes that they have added, and the watcher would add them again.
+node_forget_agent_states() { # RESOURCE-OR-PATTERN...
+  local id
+  # shellcheck disable=SC2086 # a pattern
+  for id in "$@"; do rm -f /run/resource-agents/{vip,IPaddr2,address,addresses,ip-route,route}-$id.state; done
+}
+
+remove_unused_agents() { # [PROFILE]
+  doing "remove the agents of kp2pcm that no resource uses" \
+    on_each "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
+}
+
+# A stopped cluster needs the agents of its stored configuration. An agent needs those that it calls beside itself. The
+# watcher ends without its files, and the standard profile has none.
+node_remove_unused_agents() { # PROFILE
+  local cib file used stored=/var/lib/pacemaker/cib/cib.xml
+  cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0
+  if ! cib=$(cibadmin --query 2>/dev/null) && [[ -e $stored ]]; then cib=$(<"$stored"); fi
+  used=$(tr '<' '\n' <<<"$cib" | sed -n '/ provider="kp2pcm"/s/.* type="\([^"]*\)".*/\1/p')
+  # shellcheck disable=SC2086 # names of files
+  for _ in 1 2 3; do used+=$'\n'$(grep -ohs '0%/\*}/[A-Za-z0-9._-]*' $used </dev/null | cut -d / -f 3 || true); done
+  for file in *; do
+    if grep -qxF "$file" <<<"$used" && [[ "$1 $file" != 'standard watcher.py' ]]; then continue; fi
+    if grep -qs kp2pcm "$file"; then rm -v "$file"; fi
+  done
+  if [[ ! -e track && ! -e watcher.py ]]; then rm -rf /run/resource-agents/kp2pcm; fi
+  rmdir --ignore-fail-on-non-empty "$PWD"
+}

@@ -19,14 +19,10 @@ END
 
 # What the cluster has is undone by the script of that plan.
 check_notes() {
-  local script
+  local message
   find_notes
-  if [[ -n ${newest[plan]} && ${newest[plan]} != "$PLAN_ID" ]]; then
-    script="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/rollback.sh"
-    if ! on "${newest[node]}" test -e "${script##* }"; then script='the rollback.sh of that plan'; fi
-    die "The cluster has the plan ${newest[plan]}, and this script is of $PLAN_ID. Nothing has been changed." \
-      "Run on ${newest[node]}: $script"
-  fi
+  message=$(describe_other_plan rollback.sh)
+  if [[ -n $message ]]; then die "$message"; fi
   take_notes
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
     warn "There is no backup in $WORK_DIR: Keepalived is assumed to have been enabled and running on ${nodes[*]}."
@@ -187,9 +183,9 @@ look_at_end() {
     fi
   done
   stop_at_problems "Keepalived needs a look: journalctl -u $KEEPALIVED_UNIT"
-  say "Keepalived holds the addresses${absent:+, except ${absent% }}."
-  forget places
+  forget places all-places
   report_cluster
+  say "Keepalived holds the addresses${absent:+, except ${absent% }}."
 }
 
 main() {
@@ -228,5 +224,6 @@ main() {
   leave_cluster
   run_all "${hooks[at_end]}"
   forget cutover-begun
-  if [[ $dry_run == no ]]; then look_at_end; fi
+  remove_unused_agents
+  if [[ $dry_run == no ]]; then look_at_end; else say "This was a dry run: nothing has been changed."; fi
 }

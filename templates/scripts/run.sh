@@ -26,13 +26,13 @@ parse_options() {
   local name line
   while (($# > 0)); do
     name=${1#--}
-    line=$(usage | grep -E -- "^  --$name( |\$)" || true)
+    line=$(print_usage | grep -E -- "^  --$name( |\$)" || true)
     if [[ $1 == --help ]]; then
-      usage
+      print_usage
       printf '\nIn the environment: KP_WORK_DIR, KP_LOCK_FILE, KP_SSH.\n'
       exit 0
     elif [[ $1 != --* || -z $line ]] || [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] && $# -lt 2 ]]; then
-      usage >&2
+      print_usage >&2
       exit 2
     elif [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] ]]; then
       option[$name]=${option[$name]:+${option[$name]},}$2
@@ -43,7 +43,10 @@ parse_options() {
     shift
   done
   dry_run=${option["dry-run"]:-no}
+  run_all "${hooks[after_options]}"
 }
+
+print_usage() { run_all "usage ${hooks[more_usage]}"; }
 
 check_words() { # OPTION "WORD..."
   local word words=${option[$1]:-}
@@ -112,8 +115,10 @@ doing() { # SENTENCE COMMAND...
 # Keepalived, also in preflight; `after_stop`; `when_managed`, also after an interruption; `as_if`, which print options
 # for crm_simulate. Checks: `place_checks`, also while a node is on standby; `more_checks`. Rollback: `before_return` of
 # the addresses; `holders_started`, before Keepalived starts on the other nodes; `after_return`; `at_end`.
+# Every script: `more_usage`, and `after_options`.
 declare -A hooks=([more_needs]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]='' [as_if]=''
-  [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]='' [at_end]='')
+  [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]='' [at_end]=''
+  [more_usage]='' [after_options]='')
 
 run_all() { # "FUNCTION..."
   local each

@@ -127,7 +127,7 @@ it('an example that adds an address to a group puts it before what reports that 
   const commands = documents.flatMap((path) => [
     ...read(path).matchAll(/`pcs resource create [^`]*:IPaddr2 [^`]*--group (\S+) ?([^`]*)`/g),
   ]);
-  expect(commands.map(([, group, place]) => place === `--after ip-${group}`)).toEqual([true]);
+  expect(commands.map(([, , place]) => /^--after vip-[\d.]+$/.test(place ?? ''))).toEqual([true]);
 });
 
 it.each([

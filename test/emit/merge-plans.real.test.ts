@@ -10,7 +10,7 @@ import type { Plan } from '../../src/plan/plan.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
-import { vrrpInstance } from '../vrrp-instance.ts';
+import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 import { contentOfCib } from './targets/cib-content.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-merge-'));
@@ -73,6 +73,24 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     const { first, cib } = merge(pair([one, two]), pair([three, '192.0.2.10/25', two]));
     expect(membersIn(first)).toEqual(['VI_1: vip-192.0.2.11 vip-192.0.2.12 vip-192.0.2.10']);
     expect(membersIn(cib)).toEqual(['VI_1: vip-192.0.2.12 vip-192.0.2.10 vip-192.0.2.11']);
+  });
+
+  it('lets Pacemaker forget, and not stop, a VIP or a route that gets another agent', () => {
+    const texts = vrrpPair({
+      addresses: [one],
+      lines: 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}',
+    });
+    const fast = planNodes(texts, { agents: 'fast' }).plan;
+    const standard = planNodes(texts, { agents: 'standard' }).plan;
+    const withOldNames: Plan = JSON.parse(
+      JSON.stringify(fast)
+        .replaceAll('kp2pcm:vip', 'kp2pcm:IPaddr2')
+        .replaceAll('kp2pcm:ip-route', 'kp2pcm:route'),
+    );
+    expect(merge(withOldNames, fast).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
+    expect(merge(fast, standard).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
+    expect(merge(standard, fast).said).toMatch(/^release vip-192.0.2.10 route-198.51.100.0-24$/m);
+    expect(merge(fast, fast).said).toMatch(/^release$/m);
   });
 
   it('recognises a group by its addresses, with what people have added to it', () => {

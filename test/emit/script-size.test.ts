@@ -1,29 +1,15 @@
 import { expect, it } from 'vitest';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { type PartName, scriptParts } from '../../templates/scripts/index.ts';
 import { planOf } from '../docs/fixture-plans.ts';
-import { planNodes } from '../memory-tree.ts';
-import { vrrpPair } from '../vrrp-instance.ts';
+import { planNodes, translateAlone } from '../memory-tree.ts';
+import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
 const linesOf = (text: string) => text.split('\n').length - 1;
 
-/** The page of the plan in a script, and the names of the parts below it. */
-function readScript(text: string): { readonly page: string; readonly parts: readonly string[] } {
-  const [page = '', list = ''] = text.split(/^# Below this line[\s\S]*?^# kp2pcm .*\n/m);
-  const [names = ''] = list.split(/^# -{9}/m);
-  return {
-    page,
-    parts: names
-      .replaceAll(/[#\s]+/g, ' ')
-      .trim()
-      .split(', '),
-  };
-}
+const emitMigrate = (plan: Plan) => emitScripts(plan, ['migrate.sh'])[0]?.text ?? '';
 
-function pageOf(plan: Plan): string {
-  return readScript(emitScripts(plan, ['migrate.sh'])[0]?.text ?? '').page;
-}
+const pageOf = (plan: Plan) => emitMigrate(plan).split(/^# Below this line/m)[0] ?? '';
 
 it('what is particular to the plan of the sample pair fits on a page', () => {
   expect(linesOf(pageOf(planOf('start/haproxy-pair')))).toBeLessThanOrEqual(100);
@@ -40,12 +26,18 @@ it('each further address adds three lines to it at most', () => {
   expect(linesWith(30) - linesWith(10)).toBeLessThanOrEqual(60);
 });
 
-it('the scripts of the sample pair stay small, each shared part counted once', () => {
-  const scripts = emitScripts(planOf('start/haproxy-pair')).map(({ text }) => readScript(text));
-  const parts = new Set(
-    scripts.flatMap((script) => script.parts).filter((name) => !name.startsWith('agent ')),
-  );
-  const shared = [...parts].reduce((sum, name) => sum + linesOf(scriptParts[name as PartName]), 0);
-  expect(parts.size).toBeGreaterThan(15);
-  expect(shared + Math.max(...scripts.map(({ page }) => linesOf(page)))).toBeLessThanOrEqual(3853);
+it.each([
+  ['a MASTER', ['state MASTER', 'authentication {', 'auth_type PASS', 'auth_pass secret', '}']],
+  ['a BACKUP with a unicast peer', ['unicast_src_ip 192.0.2.12', 'unicast_peer {', '192.0.2.11', '}']],
+])('the whole migrate.sh for the file of %s with one VIP has at most 4,000 lines', (_, lines) => {
+  const { plan } = translateAlone(vrrpInstance({ priority: 150, lines }), { agents: 'standard' });
+  const text = plan ? emitMigrate(plan) : '';
+  expect(text).toMatch(/^print_rollback_script\(\) \{$[\s\S]*^print_check_script\(\) \{$/m);
+  expect(linesOf(text)).toBeLessThanOrEqual(4000);
+});
+
+it('migrate.sh has each part once, although the scripts that it carries share many', () => {
+  const headings = emitMigrate(planOf('start/haproxy-pair')).match(/^# === [^=]*(?= =)/gm) ?? [];
+  expect(headings).toContain('# === rollback');
+  expect(headings).toEqual([...new Set(headings)]);
 });

@@ -34,7 +34,12 @@ const shared = [...new Set(parts.flatMap(({ reads }) => reads))]
     owners: parts.filter(({ sets }) => sets.includes(variable)).map(({ name }) => name),
   }))
   // The others are of the first page, of bash, or of awk.
-  .filter(({ owners }) => owners.length > 0);
+  .filter(({ owners }) => owners.length > 0)
+  // These two are of the first page as well. The part assumed-names only puts the real names into them.
+  .filter(
+    ({ variable, owners }) =>
+      !(/^(?:nodes|CLUSTER_NAME)$/.test(variable) && owners.join() === 'assumed-names'),
+  );
 
 it('a variable that parts of the scripts share is set in one of them alone, except for the hooks', () => {
   expect(shared.filter(({ owners }) => owners.length > 1).map(({ variable }) => variable)).toEqual(['hooks']);

@@ -76,6 +76,14 @@ function inWorld(script: string): string {
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')
       .replaceAll('/run/systemd/system/', '$STUB_WORLD/run/$STUB_NODE/')
+      .replaceAll(
+        'cd /usr/lib/ocf/resource.d/kp2pcm',
+        'cd $STUB_WORLD/files/$STUB_NODE/usr/lib/ocf/resource.d/kp2pcm',
+      )
+      .replaceAll(
+        '      /etc/keepalived/keepalived.conf\n',
+        '      $STUB_WORLD/etc/$STUB_NODE/keepalived.conf\n',
+      )
       .replaceAll('/run/resource-agents/', '$STUB_WORLD/states/')
       .replace(
         /^(on_with_input\(\) \{).*$/m,

@@ -11,6 +11,9 @@ sleep() { :; }
 node_give_notes() { :; }
 node_take_notes() { :; }
 
+# The state files of this machine are not those of the nodes.
+eval "$(declare -f node_forget_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"
+
 node_look() { # KEEPALIVED-UNIT KEY...
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
   printf '%s\n' 'ActiveState inactive' 'UnitFileState disabled' 'cluster-boot enabled' 'cluster files' 'marks none'

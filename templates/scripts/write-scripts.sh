@@ -1,0 +1,82 @@
+# This script carries rollback.sh and check.sh. It puts them together from its own first page, the parts that they share
+# with it, and their own parts at the end of this file.
+
+# The rollback.sh that goes to every node.
+rollback_script=
+
+# Prints the lines of the first page that all scripts share. A value of the plan may contain the line that ends them.
+print_shared_page() { # NUMBER-OF-THAT-LINE
+  awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
+}
+
+# Of two equal headings the last one counts, because a file of the plan may contain any line.
+print_parts() { # NAME...
+  local name
+  for name in "$@"; do
+    awk -v heading="# === $name =" '
+      /^# === / { inside = index($0, heading) == 1; if (inside) text = "" }
+      inside { text = text $0 "\n" }
+      END { printf "%s", text }' "$0"
+  done
+}
+
+is_of_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
+
+# Copies the scripts of this plan to $scratch/scripts. A script that is read from a pipe cannot copy itself.
+gather_scripts() {
+  local here fill=cat
+  here=$(dirname -- "$0")
+  if declare -F fill_in_names >/dev/null; then fill=fill_in_names; fi
+  mkdir "$scratch/scripts"
+  rollback_script=${option[rollback]:-$here/rollback.sh}
+  if is_of_this_plan "$0"; then
+    "$fill" <"$0" >"$scratch/scripts/migrate.sh"
+    print_check_script | "$fill" >"$scratch/scripts/check.sh"
+    # An output directory of kp2pcm has a rollback.sh already, which may have been reviewed or edited.
+    if [[ -z ${option[rollback]:-} ]] && ! { [[ -e $here/kp2pcm.sha256 ]] && is_of_this_plan "$rollback_script"; }; then
+      rollback_script=$scratch/rollback.sh
+      print_rollback_script >"$rollback_script"
+    fi
+  fi
+  if is_of_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
+  if is_of_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
+}
+
+# The rollback must be available before anything of Keepalived is stopped.
+check_rollback_script() {
+  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
+  if is_of_this_plan "$rollback_script"; then
+    bash -n "$rollback_script" || problem "The rollback script has a syntax error: see above."
+  elif [[ -z ${option[rollback]:-} ]]; then
+    problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."
+  elif [[ ! -r $rollback_script ]]; then
+    problem "There is no $rollback_script. Leave --rollback out, and this script writes its own."
+  else
+    problem "$rollback_script is of another plan than $PLAN_ID."
+  fi
+}
+
+# Writes rollback.sh beside this script. Another file with that name is kept as rollback.sh.1, or with the next number.
+write_rollback_script() {
+  local target number=1 source=$scratch/scripts/rollback.sh
+  target=$(dirname -- "$0")/rollback.sh
+  if [[ $rollback_script != "$scratch"/* || -n ${option["no-rollback"]:-} ]] || cmp -s "$source" "$target"; then
+    return 0
+  fi
+  while [[ -e $target.$number || -L $target.$number ]]; do number=$((number + 1)); done
+  if [[ -e $target || -L $target ]] && mv -T -- "$target" "$target.$number"; then
+    say "$target was a different file. It is kept as $target.$number."
+  fi
+  if [[ ! -e $target ]] && install -T -- "$source" "$target.kp2pcm-new" && mv -T -- "$target.kp2pcm-new" "$target"; then
+    say "Wrote $target. It gives the VIPs back to Keepalived from any step."
+  else
+    warn "$target cannot be written. To roll back, run on any node: bash $WORK_DIR/scripts/rollback.sh"
+  fi
+}
+
+check_rollback_on_nodes() {
+  if [[ ! -e $scratch/scripts/rollback.sh || -n ${option["no-rollback"]:-} ]]; then return 0; fi
+  if ! on_each "${nodes[*]}" test -s "$WORK_DIR/scripts/rollback.sh"; then
+    die "Not every node has $WORK_DIR/scripts/rollback.sh. Is a disk full? Keepalived has not been touched."
+  fi
+}
