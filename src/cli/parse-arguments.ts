@@ -62,8 +62,6 @@ const output: OptionRows = {
   '--overwrite': 'with -o: also replace scripts that were edited, and keep copies',
   '--check': 'with -o: write nothing, exit with 1 if the files there differ',
   '--texts': 'with --check: also show the differences of the files',
-  '--plain': 'write short, linear scripts for a first migration',
-  '--no-plain': 'with -o: replace plain scripts by the full ones',
   '--emit <name>': [
     `print one file: ${Object.keys(emitted).join(', ').replace('migrate', 'migrate (default)')}`,
     emittedNamed,
@@ -87,6 +85,8 @@ const input: OptionRows = {
 
 const cluster: OptionRows = {
   '--agents <profile>': ['standard (the distribution’s agents, default) or fast', agentProfiles],
+  '--plain': 'short, linear scripts for a first migration',
+  '--no-plain': 'the full scripts, where an output directory has plain ones',
   '--cluster-name <name>': ['name of the cluster (default: after its nodes)', clusterName],
   '--quorum <policy>': [`no-quorum-policy: ${quorumPolicies.join(', ')}`, quorumPolicies],
   '--fencing <kind>': ['none: no fencing, even if kp2pcm.yaml has devices or needs them', ['none']],

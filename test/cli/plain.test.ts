@@ -45,6 +45,12 @@ describe('--plain', () => {
     expect((await kp2pcm(['--plain', ...files])).stdout).toContain("<<'END_OF_ROLLBACK'");
   });
 
+  it('is an option of check too, which then reports a refusal', async () => {
+    write({ 'lb1.conf': configuration(150, 'use_vmac\n'), 'lb2.conf': configuration(100, 'use_vmac\n') });
+    const { exitCode, stderr } = await kp2pcm(['check', '--plain', ...files]);
+    expect([exitCode, stderr]).toEqual([3, expect.stringContaining('KP520')]);
+  });
+
   it('cannot be used with --agents fast', async () => {
     expect((await kp2pcm(['--plain', '--agents', 'fast', ...files])).exitCode).toBe(2);
   });

@@ -20,6 +20,7 @@ import { proveNetworks } from './networks.ts';
 import { proveNfs } from './nfs.ts';
 import { proveNoFailover } from './no-failover.ts';
 import { provePartition } from './partition.ts';
+import { plainParts } from './plain.ts';
 import { pairs, proveProfiles } from './profiles.ts';
 import { proveReactions } from './reactions.ts';
 import { proveRequests } from './requests.ts';
@@ -51,6 +52,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
     nodes.length,
     (cluster, report) => proveShape(cluster, name, report),
   ]),
+  ...plainParts,
   failover: [[3, proveFailover]],
   idle: [[2, proveIdle]],
   moves: [[2, proveMoves]],
