@@ -1,0 +1,66 @@
+import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { comparePlans } from '../../src/diff/compare-plans.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { companionOf } from '../companion/companion-of.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+
+const before = [
+  'global_defs {\nnotification_email {\nops@example.org\n}\nsmtp_server 192.0.2.25\n}',
+  'vrrp_script web {\nscript "/opt/ask"\nweight -20\n}',
+  'track_file drain {\nfile /run/drain\n}\n',
+].join('\n');
+const lines = ['state BACKUP', 'nopreempt', 'smtp_alert', 'track_script {\nweb\n}', 'track_file {\ndrain\n}'];
+const device = (node: string) => ({ kind: 'ipmi', nodes: node, parameters: { ip: `${node}-bmc` } });
+const companion = companionOf(
+  stringify({
+    nodes: { lb1: { addresses: ['10.0.0.1'] }, lb2: { addresses: ['10.0.0.2'] } },
+    fencing: { devices: { ipmi1: device('lb1'), ipmi2: device('lb2') } },
+  }),
+);
+const nodes = {
+  lb1: vrrpInstance({ before, lines, interface: 'eth0', priority: 110 }),
+  lb2: vrrpInstance({ before, lines, interface: 'ens3', priority: 100 }),
+};
+
+/** The parts of a plan that say what the cluster and its nodes get. */
+const deployedParts = [
+  ...['nodes', 'cluster', 'properties', 'resources', 'constraints', 'colocations', 'orders'],
+  ...['fencingLevels', 'alerts', 'files', 'manualSteps'],
+] as const;
+
+/** Explanations, places in the source, estimates for the report, generated ids, and the tags of union types. */
+const withoutMeaning =
+  /\/(?:origins?|why|from|file|downtime|kind)(?:\/|$)|^\/(?:constraints|colocations|orders|alerts\/\d+\/recipients)\/\d+\/id$/;
+
+/** Every copy of a JSON value in which exactly one leaf differs, with the path of that leaf. */
+function* changeEachLeaf(value: unknown, path: string): Generator<readonly [string, unknown]> {
+  if (typeof value === 'string') yield [path, `${value}x`];
+  else if (typeof value === 'number') yield [path, value + 1];
+  else if (typeof value === 'boolean') yield [path, !value];
+  else
+    for (const [key, child] of Object.entries(value ?? {}))
+      for (const [leaf, changed] of changeEachLeaf(child, `${path}/${key}`))
+        yield [leaf, Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: changed })];
+}
+
+it.each(['standard', 'fast'] as const)('a change of any value in a %s plan is reported', (agents) => {
+  const { plan } = planNodes(nodes, { agents, companion });
+  const changes = deployedParts
+    .flatMap((part) =>
+      [...changeEachLeaf(plan[part as keyof Plan], `/${part}`)].map(([path, value]) => ({
+        path,
+        part,
+        value,
+      })),
+    )
+    .filter(({ path }) => path.includes('/attributes/') || !withoutMeaning.test(path));
+  const paths = changes.map(({ path }) => path).join('\n');
+  for (const covered of ['/operations/', '/resource-stickiness', '/attributesOnNodes/', '/recipients/'])
+    expect(paths).toContain(covered);
+  const missed = changes.filter(
+    ({ part, value }) => comparePlans(plan, { ...plan, [part]: value }).length === 0,
+  );
+  expect(missed.map(({ path }) => path)).toEqual([]);
+});

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { activeNodesIn, settle, usualConditions } from '../../src/keepalived/election.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+
+/** The nodes that can end up as master if lb2 is master first. */
+function electFrom(lb1: string, lb2: string): (readonly string[])[] {
+  const [group] = planNodes({ lb1, lb2 }).elections ?? [];
+  if (!group) throw new Error('no election');
+  return settle(group, usualConditions, [1]).map(({ masters }) => activeNodesIn(group, masters));
+}
+
+// test/nodes/two-daemons.real.test.ts shows this with two daemons.
+it('a node with VRRP version 2 does not hear one with version 3, so both are master', () => {
+  const lb1 = vrrpInstance({ priority: 150 });
+  expect(electFrom(lb1, vrrpInstance({ priority: 100 }))).toEqual([['lb1']]);
+  expect(electFrom(lb1, vrrpInstance({ priority: 100, lines: 'version 3' }))).toEqual([['lb1', 'lb2']]);
+});
+
+it('the address owner takes the VIP from a master with the highest other priority', () => {
+  const before = 'vrrp_script web {\nscript "/opt/ask"\nweight 100\n}\n';
+  const owner = vrrpInstance({ priority: 255 });
+  expect(electFrom(owner, vrrpInstance({ priority: 254 }))).toEqual([['lb1']]);
+  expect(electFrom(owner, vrrpInstance({ before, priority: 200, lines: 'track_script {\nweb\n}' }))).toEqual([
+    ['lb1'],
+  ]);
+});
