@@ -5,17 +5,33 @@ import type { ClusterSettings } from '../plan/plan.ts';
  * Pacemaker's options.
  */
 export function explainQuorum(
+  cluster: Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'unlinkedInterfaces'>,
+  nodeCount: number,
+) {
+  const isLinked = cluster.unlinkedInterfaces === undefined;
+  const { partition, singleNodeStart } = explainPolicy(
+    cluster,
+    nodeCount,
+    isLinked ? ', as with Keepalived' : '',
+  );
+  const difference =
+    ' Unlike with Keepalived, this affects all VIPs as soon as Corosync’s network fails, even if the other networks of VRRP still work.';
+  return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
+}
+
+/** @param comparison ends a sentence about a partition that Keepalived would have had too */
+function explainPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
+  comparison: string,
 ) {
   if (quorumPolicy === 'ignore')
     return {
-      partition:
-        'If the nodes lose contact, every partition runs all addresses, as with Keepalived. When contact is restored, only one node keeps them.',
+      partition: `If the nodes lose contact, every partition runs all addresses${comparison}. When contact is restored, only one node keeps them.`,
       singleNodeStart: 'A node that starts alone takes the addresses, as with Keepalived.',
     };
   const majority = majorityOf(nodeCount);
-  const stop = explainStop(nodeCount, majority, fencing);
+  const stop = explainStop(nodeCount, fencing, comparison);
   const partitions = {
     stop,
     freeze:
@@ -47,11 +63,12 @@ export function minorityInWords(
 
 const majorityOf = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
 
-function explainStop(nodeCount: number, majority: number, fencing: ClusterSettings['fencing']): string {
+function explainStop(nodeCount: number, fencing: ClusterSettings['fencing'], comparison: string): string {
+  const majority = majorityOf(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
       ? 'If the nodes lose contact, Corosync gives both quorum (two_node), and each fences the other: the faster one, or the one without a delay, keeps running and has the addresses. With Keepalived, both had them.'
-      : 'If the nodes lose contact, Corosync gives both quorum (two_node): without fencing, both run all addresses, as with Keepalived.';
+      : `If the nodes lose contact, Corosync gives both quorum (two_node): without fencing, both run all addresses${comparison}.`;
   const halves =
     nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all addresses stop.' : '';
   return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes runs the addresses, a smaller one stops them. With Keepalived, every partition had them, even a single node.${halves}`;

@@ -345,6 +345,8 @@ export interface ClusterSettings {
   readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   readonly fencing: 'none' | 'devices';
+  /** Interfaces on which VRRP ran and for which the plan knows no Corosync link. Absent if there are none. */
+  readonly unlinkedInterfaces?: readonly string[];
   readonly origins: {
     readonly name: Origin;
     readonly token: Origin;

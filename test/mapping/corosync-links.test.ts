@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
+import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
@@ -62,4 +63,15 @@ it.each<[string, readonly Instance[], readonly number[]]>([
   ['kp2pcm.yaml has two links outside the subnets of the VIPs', [['eth0'], ['eth1']], [8, 9]],
 ])('there is no warning if %s', (_, instances, subnets) => {
   expect(translate(instances, subnets).warnings).toEqual([]);
+});
+
+it('the report compares a partition with Keepalived only if each interface has a link', () => {
+  const partitionOf = (instances: readonly Instance[]) => {
+    const report = emitArtefacts(translate(instances).plan).find(({ name }) => name === 'MIGRATION.md');
+    return /Network partition.*/.exec(report?.text ?? '')?.[0];
+  };
+  expect(partitionOf([['eth0']])).toContain('as with Keepalived');
+  const unlinked = partitionOf([['eth0'], ['eth1']]);
+  expect(unlinked).not.toContain('as with Keepalived');
+  expect(unlinked).toContain('Unlike with Keepalived');
 });

@@ -29,6 +29,7 @@ export const corosyncLinkPerInterface: Rule = {
     const detail = `If only Corosync’s network fails, the nodes lose contact for all VIPs: VIPs on the other networks can become active on two nodes, or move without need. Keepalived left them alone.`;
     const remedy = `list one fixed address on each of ${used.join(', ')} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {
+      cluster: { unlinkedInterfaces: unlinked },
       diagnostics: [
         report(clusterFindings.interfaceWithoutLink, {
           summary,
