@@ -211,6 +211,8 @@ function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
   const ipv4 = entries
     .map(({ directive }) => directive.words)
     .filter(([{ value }]) => parseIpAddress(value.split('/', 1)[0] ?? '')?.family === 'ipv4')
+    // 0.0.0.0 never appears on an interface, so its prefix length does not matter.
+    .filter(([{ value }]) => !/^0\.0\.0\.0(?:\/|$)/.test(value))
     // Next to a peer Keepalived uses none.
     .filter((words) => words.every(({ value }) => value !== 'peer'));
   const without = ipv4.flatMap(([head, next]) =>
