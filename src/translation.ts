@@ -92,6 +92,7 @@ export const targets = {
   cib: 'cib.xml',
   crmsh: 'configure.crm',
   ansible: 'ha_cluster.yml',
+  files: 'install-files.sh',
 } as const;
 export type TargetName = (typeof targets)[keyof typeof targets];
 export const targetNames: readonly TargetName[] = Object.values(targets);

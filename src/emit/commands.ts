@@ -9,7 +9,6 @@ import {
   type PlanBody,
   type PlanNode,
   type Primitive,
-  type Property,
   planFormat,
   type Resource,
 } from '../plan/plan.ts';
@@ -17,6 +16,7 @@ import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
 import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
 import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
+import { needsForce } from './forced-property.ts';
 import { followingWords } from './target-head.ts';
 
 /** What a rollback goes by: a priority, a comment or a timing more does not make the scripts strangers. */
@@ -122,16 +122,17 @@ function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]
   });
 }
 
-/** In one call where that is possible, since each takes half a second. pcs knows no milliseconds, and takes them with --force. */
+/** In one call where that is possible, since each takes half a second. */
 function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
-  const isForced = ({ value }: Property) => /^\d+ms$/.test(value);
-  return [properties.filter((one) => !isForced(one)), properties.filter(isForced)].flatMap((some, forced) => {
-    if (some.length === 0) return [];
-    const words = some.map(({ name, value }) => `${name}=${value}`);
-    const why = some.map(({ origin }) => origin.why).join('; ');
-    const from = some.flatMap(({ origin }) => origin.from);
-    return [pcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
-  });
+  return [properties.filter((one) => !needsForce(one)), properties.filter(needsForce)].flatMap(
+    (some, forced) => {
+      if (some.length === 0) return [];
+      const words = some.map(({ name, value }) => `${name}=${value}`);
+      const why = some.map(({ origin }) => origin.why).join('; ');
+      const from = some.flatMap(({ origin }) => origin.from);
+      return [pcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
+    },
+  );
 }
 
 /** Whether the command that creates a primitive clones it, too: with settings for the clone, newer versions would warn. */

@@ -2,6 +2,7 @@ import Handlebars from 'handlebars/runtime.js';
 import backup from '../../templates/backup.sh.hbs';
 import check from '../../templates/check.sh.hbs';
 import configure from '../../templates/configure.sh.hbs';
+import installFiles from '../../templates/install-files.sh.hbs';
 import report from '../../templates/MIGRATION.md.hbs';
 import migrate from '../../templates/migrate.sh.hbs';
 import plainBackup from '../../templates/plain/backup.sh.hbs';
@@ -24,6 +25,7 @@ export type TemplateName =
   | 'check.sh'
   | `plain/${'migrate' | 'backup' | 'rollback' | 'check'}.sh`
   | 'configure.sh'
+  | 'install-files.sh'
   | 'MIGRATION.md';
 
 const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
@@ -36,6 +38,7 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'plain/rollback.sh': plainRollback,
   'plain/check.sh': plainCheck,
   'configure.sh': configure,
+  'install-files.sh': installFiles,
   'MIGRATION.md': report,
 };
 

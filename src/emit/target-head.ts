@@ -55,7 +55,7 @@ export function targetHead(
     'Keepalived must not hold the addresses while Pacemaker starts them. migrate.sh of the same plan hands them over without a gap, and rollback.sh takes them back; MIGRATION.md says what differs and what is left to do.',
     ...how,
     files.length > 0 &&
-      `Every node needs first what migrate.sh --step prepare installs there: ${files.map(({ path }) => path).join(', ')}.`,
+      `FILES: run install-files.sh on every node first; kp2pcm prints that script if its emit option is "files". It installs ${[...new Set(files.map(({ path }) => path))].join(', ')}.`,
     fencing && (fencing.value === 'false' ? `${fencingLine} ${renamed}` : renamed),
     following.length > 0 &&
       `What the addresses follow is not from this plan. If this file does not say it, run afterwards: ${following.join('; ')}.`,

@@ -11,10 +11,12 @@ import { cibXml } from './cib.ts';
 import { isLiteral } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { crmshConfiguration, isCrmshText } from './crmsh.ts';
+import { installFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
 import { nodeVariables, viewOf } from './script-page.ts';
 import { insertSecretVariables, listSecretVariables } from './secret-variables.ts';
 import { targetHead } from './target-head.ts';
+import { explainToken } from './target-token.ts';
 
 const how = [
   'Paste it as root on one node of a cluster that exists, or run it there with bash -e. To configure the cluster while Keepalived still has the addresses, run pcs property set maintenance-mode=true first.',
@@ -30,7 +32,7 @@ function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
     // Secrets need no instruction here.
     head: targetHead(
       { ...plan, secrets: [] },
-      how,
+      [...how, explainToken(plan)],
       'Set the variables below to what uname -n says on each node.',
     ),
     variables: nodeVariables(plan),
@@ -45,6 +47,7 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
   'cib.xml': cibXml,
   'configure.crm': crmshConfiguration,
   'ha_cluster.yml': ansibleVariables,
+  'install-files.sh': installFilesScript,
 };
 
 /**
@@ -53,6 +56,8 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];
+  // It holds no parameters of resources.
+  if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   const holds = name === 'configure.crm' ? isCrmshText : isXmlText;
   const { primitives } = contentsOf(plan);
   const refused = primitives.flatMap(({ id, attributes, attributesOnNodes = [], origin }) =>

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { emitTarget } from '../../../src/emit/target.ts';
+import type { TargetName } from '../../../src/translation.ts';
+import { planNodes } from '../../memory-tree.ts';
+import { vrrpPair } from '../../vrrp-instance.ts';
+
+const { plan } = planNodes(vrrpPair({ lines: ['advert_int 2', 'notify_master /opt/promote'] }));
+
+/** The text without the line breaks and comment signs of its wrapped paragraphs. */
+const unwrapped = (name: TargetName) => (emitTarget(plan, name).value ?? '').replace(/\n[#\s]*/g, ' ');
+
+it.each(['configure.sh', 'cib.xml', 'configure.crm'] as const)(
+  '%s names the token that it cannot set',
+  (name) => {
+    expect(unwrapped(name)).toContain(`totem token=${plan.cluster.tokenMs} token_coefficient=0`);
+  },
+);
+
+it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)(
+  '%s names a way to get the agents that does not need pcsd',
+  (name) => {
+    expect(unwrapped(name)).toContain('install-files.sh');
+  },
+);
