@@ -10,6 +10,7 @@ import {
 import { LiveCluster, until } from '../harness/live-cluster.ts';
 import { requireCluster } from '../harness/require-cluster.ts';
 import { summaryOf, untouched, watched } from '../harness/watched.ts';
+import { countRequests, installWebServer } from '../harness/web-servers.ts';
 
 const nodes = ['lb1', 'lb2'];
 const bothRoutes = '198.51.100 203.0.113';
@@ -71,9 +72,14 @@ describe.skipIf(!requireCluster())('an active/active pair', () => {
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
+    const { start, stop } = await installWebServer(cluster, 80);
+    // The script logs each call, and runs a web server as a plain daemon on the MASTER of VI_1.
+    const script = `#!/bin/sh
+case "$2 $3" in 'VI_1 MASTER') ${start} ;; VI_1*) ${stop} ;; esac
+echo "$2 $3" >>/root/told
+`;
     for (const node of nodes) {
-      // One line for each call, without the priority.
-      await cluster.write(node, '/root/tell.sh', '#!/bin/sh\necho "$2 $3" >>/root/told\n', '755');
+      await cluster.write(node, '/root/tell.sh', script, '755');
       // As systemctl edit makes it: killed in the cutover, it must not be started again.
       const dropIn = '/etc/systemd/system/keepalived.service.d/override.conf';
       const lines = [
@@ -112,8 +118,19 @@ describe.skipIf(!requireCluster())('an active/active pair', () => {
     });
   }
 
-  it('is migrated without a lost probe, and never has two owners', async () => {
-    const seen = await watched(cluster, 'migrate.sh', addresses, () => mustRun(cluster, 'lb1', 'migrate.sh'));
+  /** Runs a script of the output directory, during which the daemon of the notify script answers every request. */
+  async function runWithoutFailedRequests(script: string): Promise<void> {
+    const [requests] = await countRequests(cluster, '192.0.2.50', [80], () =>
+      mustRun(cluster, 'lb1', script),
+    );
+    expect(requests?.sent).toBeGreaterThan(100);
+    expect(requests).toMatchObject({ failed: 0 });
+  }
+
+  it('is migrated without a lost probe or request, and never has two owners', async () => {
+    const seen = await watched(cluster, 'migrate.sh', addresses, () =>
+      runWithoutFailedRequests('migrate.sh'),
+    );
     expect(seen.map(summaryOf)).toEqual(stay);
     expect(await mustRun(cluster, 'lb1', 'check.sh')).toContain('All checks passed.');
     await waitForCompany('lb1', 'lb2');
@@ -158,9 +175,9 @@ describe.skipIf(!requireCluster())('an active/active pair', () => {
     await waitForCompany('lb1', 'lb2');
   });
 
-  it('is rolled back without a lost probe, twice if need be', async () => {
+  it('is rolled back without a lost probe or request, twice if need be', async () => {
     const seen = await watched(cluster, 'rollback.sh', addresses, async () => {
-      await mustRun(cluster, 'lb1', 'rollback.sh');
+      await runWithoutFailedRequests('rollback.sh');
       await mustRun(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
     });
     expect(seen.map(summaryOf)).toEqual(stay);

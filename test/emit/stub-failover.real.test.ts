@@ -1,0 +1,148 @@
+import { uptime } from 'node:os';
+import { afterEach, describe, expect, it } from 'vitest';
+import type { Plan } from '../../src/plan/plan.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpPair } from '../vrrp-instance.ts';
+import { healthy } from './healthy-status.ts';
+import { samplePlans } from './sample-plans.ts';
+import { StubWorld } from './stub-world.ts';
+
+const worlds: StubWorld[] = [];
+afterEach(() => {
+  for (const world of worlds.splice(0)) world.remove();
+});
+
+const pair = samplePlans['pair'] as Plan;
+
+/** The result of check.sh --brief on a healthy pair, after these files of the world have been replaced. */
+function checkBriefly(files: Readonly<Record<string, string>>, plan = pair) {
+  const world = new StubWorld(plan);
+  worlds.push(world);
+  world.layUnit('inactive', 'disabled');
+  world.lay('status', healthy(plan, 'lb1'));
+  world.lay('nothing-found', '');
+  for (const [name, text] of Object.entries(files)) world.lay(name, text);
+  return world.run('check.sh', ['--brief']);
+}
+
+/** A hook that lets a program on lb2 print this text when it gets these arguments. */
+const answerOnStandbyNode = (call: string, text: string) =>
+  `if [[ "$STUB_NODE $name $*" == 'lb2 ${call}' ]]; then echo '${text}'; fi\n`;
+
+const members = ['VI_1_ip1', 'VI_1_ip2', 'VI_1-service'];
+const simulate = (line: (id: string) => string) => members.map((id) => `  * ${line(id)}\n`).join('');
+
+describe('check.sh asks whether a failover would work', () => {
+  it.each([
+    ['moves', simulate((id) => `Move       ${id}     ( lb1 -> lb2 )`)],
+    ['starts', simulate((id) => `Start      ${id}     (        lb2 )`)],
+  ])('and is OK if the scheduler %s the group elsewhere', (_, failover) => {
+    expect(checkBriefly({ failover })).toMatchObject({ status: 0, output: expect.stringMatching(/^OK/) });
+  });
+
+  it.each<[string, Record<string, string>, string]>([
+    ['the scheduler does nothing', { failover: '' }, 'if lb1 fails, Pacemaker starts VI_1_ip1 on no other'],
+    [
+      'the move is blocked',
+      { failover: simulate((id) => `Move ${id} ( lb1 -> lb2 )  due to unrunnable stop (blocked)`) },
+      'Pacemaker starts VI_1_ip1 on no other',
+    ],
+    [
+      'the service cannot follow its VIP',
+      { failover: simulate((id) => (id.endsWith('service') ? `Stop ${id} ( lb1 )` : `Start ${id} ( lb2 )`)) },
+      'Pacemaker starts VI_1-service on no other',
+    ],
+    [
+      'a resource is unmanaged',
+      { status: healthy(pair, 'lb1').replace('id="VI_1_ip1"', '$& managed="false"') },
+      'Pacemaker does not manage VI_1_ip1',
+    ],
+    [
+      'a check reports nothing on one node',
+      { status: healthy(pair, 'lb1').replace(/<attribute name="kp_chk_haproxy".*\n/, '') },
+      'chk_haproxy reports nothing on lb1',
+    ],
+    [
+      'the quorum depends on each node',
+      { 'corosync-quorumtool': 'Total votes:      2\nQuorum:           2\n' },
+      'the cluster loses its quorum',
+    ],
+    [
+      '/dev/shm is full',
+      {
+        df: 'Filesystem 1024-blocks Used Available Capacity Mounted on\ntmpfs 65536 65536 0 100% /dev/shm\n',
+      },
+      'lb2: the file system /dev/shm is full',
+    ],
+    [
+      'the standby node has no link',
+      { hook: answerOnStandbyNode('ip -o link show dev eth0', '2: eth0: <NO-CARRIER,UP> state DOWN mode') },
+      'lb2: the link of eth0 is down',
+    ],
+    [
+      'the standby node has no such interface',
+      { hook: `if [[ "$STUB_NODE $name $*" == 'lb2 ip -o link show dev eth0' ]]; then exit 1; fi\n` },
+      'lb2: there is no interface eth0',
+    ],
+    [
+      'a move would delete the own address of a node',
+      {
+        promote_secondaries: '0\n',
+        hook:
+          answerOnStandbyNode('ip -o -4 addr show dev eth0 primary', '2: eth0 inet 192.0.2.50/24') +
+          answerOnStandbyNode(
+            'ip -o -4 addr show dev eth0 secondary to 192.0.2.50/24',
+            '2: eth0 inet 192.0.2.2/24',
+          ),
+      },
+      "the next move of 192.0.2.50/24 would also delete the node's own address",
+    ],
+  ])('and warns if %s', (_, files, text) => {
+    const { status, output } = checkBriefly(files);
+    expect(output).toContain(text);
+    expect(status).toBe(1);
+  });
+
+  it('and is CRITICAL if a node that ssh cannot reach still answers ARP for the VIP', () => {
+    const reply = 'Unicast reply from 192.0.2.50 [02:00:00:00:00:02]  0.5ms';
+    const hook = `if [[ $name == arping ]]; then echo '${reply}'; fi\n`;
+    const { status, output } = checkBriefly({ unreachable: 'lb2\n', hook });
+    expect(output).toMatch(/CRITICAL - .*192\.0\.2\.50 is on more than one node: lb1, .* 02:00:00:00:00:02/);
+    expect(status).toBe(2);
+    expect(checkBriefly({ unreachable: 'lb2\n' }).status).toBe(1);
+  });
+
+  it('and is CRITICAL if a renamed interface has kept the VIP', () => {
+    const addresses = 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb2 192.0.2.50 lan0 24\n';
+    expect(checkBriefly({ addresses })).toMatchObject({
+      status: 2,
+      output: 'CRITICAL - 192.0.2.50 is on more than one node: lb1 lb2\n',
+    });
+  });
+
+  it('and advises no command that deletes a VIP of an earlier plan', () => {
+    const { output } = checkBriefly({
+      'work/places': 'lb1 192.0.2.73 eth0/24\n',
+      addresses: 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb1 192.0.2.73 eth0 24\n',
+    });
+    expect(output).toContain('192.0.2.73 is of an earlier plan, and still on lb1');
+    expect(output).not.toContain('ip addr del');
+  });
+});
+
+describe('check.sh and the watcher of the fast profile', () => {
+  const { plan } = planNodes(vrrpPair({ addresses: ['192.0.2.50/24'] }), { agents: 'fast' });
+  // The uptime of a healthy watcher is ahead, so that a busy machine does not age it.
+  const now = Math.floor(uptime());
+
+  it.each([
+    ['works', `${process.pid} ${now + 3600}\n`, 0],
+    ['hangs', `${process.pid} ${now - 10}\n`, 1],
+    ['is dead', `0 ${now + 3600}\n`, 1],
+    ['has been stopped', '', 1],
+  ])('tell whether it %s', (_, heartbeat, expected) => {
+    const { status, output } = checkBriefly({ 'states/kp2pcm/heartbeat': heartbeat }, plan);
+    expect(output.includes('the watcher is dead or hangs on lb1')).toBe(expected === 1);
+    expect(status).toBe(expected);
+  });
+});
