@@ -74,6 +74,10 @@ function inWorld(script: string): string {
       .replaceAll('/etc/cloud/cloud', '$STUB_WORLD/etc/$STUB_NODE/cloud')
       .replaceAll('/var/lib/pacemaker/cib/', '$STUB_WORLD/stored/')
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
+      .replace('[[ -d /etc/pve ]]', '[[ -d $STUB_WORLD/etc/$STUB_NODE/pve ]]')
+      .replace(/^(node_remove_drop_in\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1"')
+      .replace('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
+      .replaceAll('/run/kp2pcm-quiet-start', '$STUB_WORLD/quiet-$STUB_NODE')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')
       .replaceAll('/run/systemd/system/', '$STUB_WORLD/run/$STUB_NODE/')
       .replaceAll(
