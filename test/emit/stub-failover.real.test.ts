@@ -141,7 +141,7 @@ describe('check.sh and the watcher of the fast profile', () => {
     ['is dead', `0 ${now + 3600}\n`, 1],
     ['has been stopped', '', 1],
   ])('tell whether it %s', (_, heartbeat, expected) => {
-    const { status, output } = checkBriefly({ 'states/kp2pcm/heartbeat': heartbeat }, plan);
+    const { status, output } = checkBriefly({ heartbeat }, plan);
     expect(output.includes('the watcher is dead or hangs on lb1')).toBe(expected === 1);
     expect(status).toBe(expected);
   });

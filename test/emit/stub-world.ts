@@ -78,6 +78,7 @@ function inWorld(script: string): string {
       .replace(/^(node_remove_drop_in\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1"')
       .replace('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
       .replaceAll('/run/kp2pcm-quiet-start', '$STUB_WORLD/quiet-$STUB_NODE')
+      .replace('/run/resource-agents/kp2pcm/heartbeat', '$STUB_WORLD/heartbeat')
       .replaceAll('/run/kp2pcm.undo', '$STUB_WORLD/undo-$STUB_NODE')
       .replaceAll('/run/systemd/system/', '$STUB_WORLD/run/$STUB_NODE/')
       .replaceAll(
@@ -127,6 +128,8 @@ export class StubWorld {
     this.layScripts(plan);
     this.lay('hosts', plan.nodes.map(({ name }, index) => `192.0.2.${index + 1} ${name}\n`).join(''));
     this.layUnit('active', 'enabled');
+    // The watcher is alive, and its last sign of life never gets old.
+    this.lay('heartbeat', '1 9999999999\n');
     this.lay('arp_ignore', '0\n');
     this.lay('promote_secondaries', '1\n');
     this.lay('addresses', this.addressesOn(this.here));
