@@ -17,5 +17,5 @@ test.each(catalogue.map((finding) => [finding.code, finding] as const))(
 );
 
 test('codes of each stage are in the range of the stage', () => {
-  for (const { code } of catalogue) expect(code).toMatch(/^KP[0-4]/);
+  for (const { code } of catalogue) expect(code).toMatch(/^KP[0-5]/);
 });

@@ -17,7 +17,7 @@ export function refuseForPlainScripts(plan: Plan): Diagnostic[] {
     return [
       refuse({
         what: 'a plan of the fast profile',
-        reason: 'The agents of that profile contain Python and a resident process.',
+        reason: 'The agents of that profile include a resident process, which is written in Python.',
         origin: undefined,
       }),
     ];
