@@ -59,6 +59,7 @@ export const changedReleases: readonly Release[] = [
   '2.0.1',
   '2.0.6',
   '2.0.9',
+  '2.0.11',
   '2.0.18',
   '2.1.0',
   '2.1.5',
