@@ -59,7 +59,7 @@ function onlyOneNode(configuration: NodeConfiguration, assumed: readonly Cluster
   const names = assumed.map(({ name }) => name).join(', ');
   return report(clusterFindings.peersUnknown, {
     summary: `only ${configuration.file} is given: the names and priorities of its peers are not known`,
-    detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with a score ${master ? 'just below a MASTER and equal to a BACKUP' : 'equal to this node’s'}, and refuse to run until the names at the top resolve.`,
+    detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with a score ${master ? 'just below a MASTER and equal to a BACKUP' : 'equal to this node’s'}. migrate.sh asks for the real names, or takes them from --peer NAME.`,
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });

@@ -5,7 +5,7 @@ export const clusterFindings = findings({
   nothingToMove: `KP201 error: there is no vrrp_instance
     kp2pcm moves virtual addresses from VRRP to Pacemaker. This configuration has no vrrp_instance that Keepalived runs: a pure LVS director, for example, can stay with Keepalived.`,
   peersUnknown: `KP202 warning: only one node’s configuration is known
-    One file contains neither the names nor the priorities of the peers. The scripts have the names in variables at the top and refuse to run until these resolve. The peer of a MASTER gets a score just below it; the peers of a BACKUP get the same score. For an exact translation give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
+    One file contains neither the names nor the priorities of the peers. migrate.sh takes the name of its own node from the machine, and asks for the peers or takes them from --peer NAME. The peer of a MASTER gets a score just below it; the peers of a BACKUP get the same score. For an exact translation give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
   routerIdsDiffer: `KP203 warning today: nodes use different virtual_router_ids for the same addresses
     Nodes with different identifiers ignore each other’s adverts: each becomes master and has the addresses. Pacemaker runs them on one node only, which is almost certainly what was intended.`,
   addressesDiffer: `KP204 warning: nodes list different addresses for one instance

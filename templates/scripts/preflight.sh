@@ -117,7 +117,7 @@ check_nodes() {
   for node in "${nodes[@]}"; do
     if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(address_of_node "$node")}"; fi
     if ! getent hosts "$node" >/dev/null; then
-      problem "The name $node does not resolve here. If it is another one, change it at the head of this script."
+      problem "The name $node does not resolve here. Add it to /etc/hosts${ASSUMED[0]:+, or give the right one with --peer}."
     elif ! is_reachable "$node"; then
       problem "Root on this machine must reach root on $node without a question: ssh-keygen, then ssh-copy-id" \
         "root@$node. A user with sudo will do (User in ~/.ssh/config), or another way (KP_SSH)."
