@@ -36,7 +36,7 @@ const hasNotifyScripts = (plan: Plan) =>
 const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
-/** In the order in which they stand in a script. Those of the second half add to lists that the first half has begun. */
+/** In the order in which they stand in a script. A part that adds to a hook stands after the parts that set it. */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
   { name: 'nodes', in: all },
@@ -49,6 +49,13 @@ const parts: readonly Part[] = [
   { name: 'node-state', in: running },
   { name: 'checklist', in: running },
   { name: 'failover', in: checking },
+  {
+    name: 'ipv4-vips',
+    in: checking,
+    when: (plan) => contentsOf(plan).addresses.some(({ family }) => family === 'ipv4'),
+  },
+  { name: 'assumed-names', in: all, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
+  { name: 'corosync-restart', in: changing },
   { name: 'save', in: ['migrate.sh', 'backup.sh'] },
   { name: 'remove-plan', in: changing },
   { name: 'needs', in: ['migrate.sh'] },
@@ -70,7 +77,6 @@ const parts: readonly Part[] = [
     in: running,
     when: (plan) => contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes),
   },
-  { name: 'corosync-restart', in: changing },
   { name: 'daemons', in: changing, when: hasScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasScripts },
   {
@@ -89,7 +95,6 @@ const parts: readonly Part[] = [
     in: ['migrate.sh'],
     when: (plan) => contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
-  { name: 'assumed-names', in: all, when: ({ nodes }) => nodes.some(({ variable }) => variable) },
   { name: 'address-lists', in: running, when: usesAgent(/^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses)$/) },
   { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
   { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },

@@ -1,4 +1,4 @@
-hooks[place_checks]='check_addresses check_silent_holders check_groups'
+hooks[place_checks]='check_addresses check_groups'
 hooks[more_checks]='check_cluster check_boot check_fencing'
 
 # Only what is wrong is said.
@@ -35,22 +35,6 @@ check_addresses() {
       # Clients may use it, so no command that deletes it is advised.
       bad "$resource is of an earlier plan, and still on $node (${says["$node has $resource"]}). This plan does not move it."
     done
-  done
-}
-
-# A node that does not answer may still hold VIPs, for example after it has lost its own address. ARP reveals that.
-check_silent_holders() {
-  local group resource node interface answer
-  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi
-  for group in "${moving_groups[@]}"; do
-    resource=${plan["members $group"]%% *}
-    node=${holders[$resource]:-}
-    if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]]; then continue; fi
-    interface=${plan["place $resource $node"]%/*}
-    answer=$(on "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
-    if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then
-      bad "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
-    fi
   done
 }
 

@@ -54,8 +54,7 @@ check_node_health() {
 }
 
 node_find_faults() { # "VIP INTERFACE"...
-  local interface link primary vips
-  vips=$(printf '%s\n' "${@% *}")
+  local interface link
   # Corosync and Pacemaker need /dev/shm for each connection, and the agents keep their state in /run.
   { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
     awk 'NR > 1 && $4 < 4096 { print "the file system " $6 " is full, so the cluster cannot work there" }'
@@ -64,14 +63,8 @@ node_find_faults() { # "VIP INTERFACE"...
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
       echo "the link of $interface is down, so a VIP cannot be reached there"
-    elif ! grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$interface"}/promote_secondaries; then
-      # The kernel deletes the secondary addresses of a network together with the primary one.
-      for primary in $(ip -o -4 addr show dev "$interface" primary | awk '{ print $4 }' | grep -wF "$vips"); do
-        if ip -o -4 addr show dev "$interface" secondary to "$primary" | grep -vwF "$vips" >/dev/null; then
-          echo "the next move of $primary would also delete the node's own address:" \
-            "sysctl -w net.ipv4.conf.all.promote_secondaries=1"
-        fi
-      done
+    elif declare -F node_check_primary_vips >/dev/null; then
+      node_check_primary_vips "$interface" "${@% *}"
     fi
   done
 }

@@ -17,6 +17,7 @@ import failover from './failover.sh?raw';
 import fencing from './fencing.sh?raw';
 import followed from './followed.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
+import ipv4Vips from './ipv4-vips.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
 import keepalived from './keepalived.sh?raw';
 import leaveCluster from './leave-cluster.sh?raw';
@@ -73,6 +74,7 @@ export const scriptParts = {
   fencing,
   followed,
   'give-back-network': giveBackNetwork,
+  'ipv4-vips': ipv4Vips,
   'ipv6-vips': ipv6Vips,
   keepalived,
   'leave-cluster': leaveCluster,

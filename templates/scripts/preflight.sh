@@ -2,7 +2,7 @@
 
 # Asked of all nodes at once. Each line is `say`, `warn` or `problem`, and what.
 node_preflight() { # VARIABLES
-  local name version at text open='trusted .{1,10}active|high-availability|540[45]'
+  local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
   node_lacks "${requirements[@]}" | sed "s/.*/$lacking/"
   if command -v pcs >/dev/null; then
@@ -50,9 +50,7 @@ node_preflight() { # VARIABLES
         "ExecStart=/usr/sbin/ip vrf exec ${BASH_REMATCH[1]} /usr/sbin/corosync -f."
     fi
   done
-  for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
-    if [[ ${needed_files[at]} == "$this_node" ]]; then node_check_file "${needed_files[@]:at+1:4}"; fi
-  done
+  if ((${#needed_files[@]} > 0)); then node_check_needed_files; fi
 }
 
 # Prints what the administrator has added to Keepalived's unit and loses with it. Values may be secret and are left out.

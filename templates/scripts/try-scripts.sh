@@ -105,6 +105,13 @@ node_explain_exec_error() { # FILE
   fi
 }
 
+node_check_needed_files() {
+  local at
+  for ((at = 0; at < ${#needed_files[@]}; at += 5)); do
+    if [[ ${needed_files[at]} == "$this_node" ]]; then node_check_file "${needed_files[@]:at+1:4}"; fi
+  done
+}
+
 # As Keepalived runs a script, with its user's group alone.
 node_check_file() { # USER GROUP run|read|look FILE
   local reason user=${1:-root} sign=-x file=$4

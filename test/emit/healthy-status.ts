@@ -1,3 +1,4 @@
+import { watchedBy } from '../../src/emit/script-needs.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /** What crm_mon says when every address runs on one node, with a service in each group, and all is well. */
@@ -11,10 +12,8 @@ export function healthy(plan: Plan, node: string): string {
     '</group>',
   ]);
   // No check fails.
-  const values = plan.constraints.flatMap((rule) =>
-    rule.kind === 'rule'
-      ? [`<attribute name="${rule.attribute}" value="${rule.operation === 'eq' ? 0 : 1}"/>`]
-      : [],
+  const values = watchedBy(plan).map(
+    ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>`,
   );
   const attributes = plan.nodes.flatMap(({ name }) => [`<node name="${name}">`, ...values, '</node>']);
   return ['<x with_quorum="true">', ...members, ...running, ...attributes, '</x>', ''].join('\n');

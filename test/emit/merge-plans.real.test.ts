@@ -218,9 +218,9 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     expect(cib).toContain('id="pattern"');
     expect(said).not.toMatch(/^say/m);
 
-    const checked = merge(pair([one], 'interval 3'), pair([one], 'interval 5'), (text) =>
-      text.replace(/(name="interval" value=")3"/, '$19"'),
+    const checked = merge(pair([one], 'fall 3'), pair([one], 'fall 5'), (text) =>
+      text.replace(/(name="fall" value=")3"/, '$19"'),
     );
-    expect(checked.said).toMatch(/^say check-web-\S*interval changes, and somebody had changed it/m);
+    expect(checked.said).toMatch(/^say check-web-\S*fall changes, and somebody had changed it/m);
   });
 });

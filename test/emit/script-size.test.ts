@@ -27,10 +27,27 @@ it('each further address adds three lines to it at most', () => {
 });
 
 it.each([
-  ['a MASTER', ['state MASTER', 'authentication {', 'auth_type PASS', 'auth_pass secret', '}']],
-  ['a BACKUP with a unicast peer', ['unicast_src_ip 192.0.2.12', 'unicast_peer {', '192.0.2.11', '}']],
-])('the whole migrate.sh for the file of %s with one VIP has at most 4,000 lines', (_, lines) => {
-  const { plan } = translateAlone(vrrpInstance({ priority: 150, lines }), { agents: 'standard' });
+  ['a MASTER', '192.0.2.50/24', ['state MASTER']],
+  ['a MASTER', '2001:db8::50/64', ['state MASTER']],
+  [
+    'a BACKUP with a unicast peer',
+    '192.0.2.50/24',
+    ['unicast_src_ip 192.0.2.2', 'unicast_peer {', '192.0.2.1', '}'],
+  ],
+  [
+    'a BACKUP with a unicast peer',
+    '2001:db8::50/64',
+    ['unicast_src_ip 2001:db8::2', 'unicast_peer {', '2001:db8::1', '}'],
+  ],
+  [
+    'a BACKUP with two unicast peers',
+    '192.0.2.50/24',
+    ['unicast_src_ip 192.0.2.2', 'unicast_peer {', '192.0.2.1', '192.0.2.3', '}'],
+  ],
+])('the whole migrate.sh for the file of %s and the VIP %s has at most 4,000 lines', (_, address, lines) => {
+  const { plan } = translateAlone(vrrpInstance({ priority: 150, addresses: [address], lines }), {
+    agents: 'standard',
+  });
   const text = plan ? emitMigrate(plan) : '';
   expect(text).toMatch(/^print_rollback_script\(\) \{$[\s\S]*^print_check_script\(\) \{$/m);
   expect(linesOf(text)).toBeLessThanOrEqual(4000);

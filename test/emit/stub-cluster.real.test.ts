@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CorosyncWorld } from './corosync-world.ts';
@@ -67,7 +67,7 @@ describe('migrate.sh takes a cluster for its own', () => {
       'if [[ "$name $*" == "pcs cluster setup "* ]]; then cp -r "$STUB_WORLD"/{made,corosync}; fi\n',
     );
     world.layCluster(made);
-    world.edit('migrate.sh', /^set -euo/m, 'mv "$STUB_WORLD"/{corosync,made}\nset -euo');
+    renameSync(join(world.folder, 'corosync'), join(world.folder, 'made'));
     expect(stepCluster(world)).toMatchObject({ status: 0 });
     world.layCluster({ ...made, key: 'second' });
     expect(destroy(world).output).toMatch(/migrate\.sh has not made this cluster/);

@@ -1,0 +1,30 @@
+hooks[place_checks]=${hooks[place_checks]/check_groups/check_silent_holders check_groups}
+
+# A node that does not answer may still hold VIPs, for example after it has lost its own address. ARP reveals that.
+check_silent_holders() {
+  local group resource node interface answer
+  if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi
+  for group in "${moving_groups[@]}"; do
+    resource=${plan["members $group"]%% *}
+    node=${holders[$resource]:-}
+    if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]]; then continue; fi
+    interface=${plan["place $resource $node"]%/*}
+    answer=$(on "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
+    if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then
+      bad "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
+    fi
+  done
+}
+
+# The kernel deletes the secondary addresses of a network together with the primary one.
+node_check_primary_vips() { # INTERFACE VIP...
+  local primary vips
+  if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi
+  vips=$(printf '%s\n' "${@:2}")
+  for primary in $(ip -o -4 addr show dev "$1" primary | awk '{ print $4 }' | grep -wF "$vips"); do
+    if ip -o -4 addr show dev "$1" secondary to "$primary" | grep -vwF "$vips" >/dev/null; then
+      echo "the next move of $primary would also delete the node's own address:" \
+        "sysctl -w net.ipv4.conf.all.promote_secondaries=1"
+    fi
+  done
+}
