@@ -1,3 +1,4 @@
+import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Primitive } from '../plan/plan.ts';
 
 /**
@@ -8,7 +9,8 @@ import type { Primitive } from '../plan/plan.ts';
  * default: its probe succeeds without nic, and on a new node it finds the interface by the route.
  */
 export function withDefaultParameters(resource: Primitive): Primitive {
-  const [first] = resource.attributesOnNodes ?? [];
+  // The default must not depend on the order in which the nodes are given.
+  const [first] = [...(resource.attributesOnNodes ?? [])].sort((a, b) => compareText(a.node, b.node));
   if (!first || !resource.agent.startsWith('ocf:kp2pcm:')) return resource;
   return { ...resource, attributes: { ...resource.attributes, ...first.attributes } };
 }

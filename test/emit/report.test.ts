@@ -387,12 +387,12 @@ describe('the first page', () => {
   });
 
   test.each([
-    ['', 'Give notify_stop and notify_fault the same'],
-    ['notify_stop /bin/down', 'Give notify_fault the same'],
+    ['', 'has no notify_fault and notify_stop.'],
+    ['notify_stop /bin/down', 'has no notify_fault.'],
     ['notify_stop /bin/down\nnotify_fault /bin/down', undefined],
   ])('warns of a notify_backup that is not all: with %j', (more, said) => {
     const text = firstPageOf(planNodes(vrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan);
-    if (said === undefined) expect(text).not.toContain('Stop in every state');
+    if (said === undefined) expect(text).not.toContain('has no notify_');
     else expect(text).toContain(said);
   });
 });

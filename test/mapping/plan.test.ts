@@ -54,9 +54,9 @@ describe('addresses', () => {
   });
 
   it.each<[AddressForm, string, Primitive['attributes']]>([
-    ['migrating', 'ip-VI_1', { ip: '192.0.2.1/24' }],
+    ['migrating', 'ip-VI_1', { ip: '192.0.2.1/24', nic: 'eth0' }],
     ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24' }],
-    ['list', 'vips-VI_1', { addresses: '192.0.2.1/24' }],
+    ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
   ])('without a common interface name have it by node, and both are watched: %s', (addresses, id, all) => {
     const other = vrrpInstance({ priority: 100, interface: 'ens3' });
     const plan = planOf({ lb1: vrrpInstance({ priority: 150 }), lb2: other }, { addresses });
