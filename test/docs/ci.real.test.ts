@@ -1,96 +1,183 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
+import { thisBuild } from '../../src/emit/build-identity.ts';
+import { pairConfiguration } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
+import { type CommentService, serviceToken, startCommentService } from './comment-service.ts';
 
-// The recipes of docs/ci.md, run as they stand there: each command that a service would run, in a checkout.
+// The recipes of docs/ci.md run as they stand there, with the real npm, git and curl, in a repository of three clusters.
+// Only the API for comments is a stand-in.
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-ci-'));
 const work = join(folder, 'work');
-const programs = join(folder, 'bin');
 const recipes = [...readFileSync(`${root}docs/ci.md`, 'utf8').matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
 const [github, gitlab, preCommit] = recipes.map(([, text = '']) => parse(text));
+const otherChecksum = 'aaaaaaaaaaaa';
 
-/** Runs a line as a CI service does, in the checkout of the pull request. */
-function run(script: string) {
-  return spawnSync('bash', ['-ec', script], {
-    cwd: work,
-    encoding: 'utf8',
-    env: {
-      ...process.env,
-      PATH: `${programs}:${process.env['PATH']}`,
-      GITHUB_BASE_REF: 'main',
-      CI_MERGE_REQUEST_TARGET_BRANCH_NAME: 'main',
-      PULL_REQUEST: '7',
-    },
+interface Run {
+  readonly status: number;
+  readonly output: string;
+}
+
+/** Runs a script as a CI service does, in the checkout. */
+function run(script: string, variables: Readonly<Record<string, string>> = {}): Promise<Run> {
+  const env = { ...process.env, no_proxy: '127.0.0.1', npm_config_offline: 'true', ...variables };
+  return new Promise((resolve) => {
+    execFile('bash', ['-eo', 'pipefail', '-c', script], { cwd: work, env }, (error, stdout, stderr) =>
+      resolve({ status: error ? Number(error.code) : 0, output: stdout + stderr }),
+    );
   });
 }
 
-/** What a service would send, or npm install: the arguments are written down. */
-function standIn(name: string, script = `printf '%s\\n' "$*" >>"${folder}/${name}.called"`) {
-  writeFileSync(join(programs, name), `#!/bin/bash\n${script}\n`);
-  chmodSync(join(programs, name), 0o755);
+/** Runs commands of the author of a pull request, who has the current build. */
+async function runAsAuthor(script: string): Promise<void> {
+  const ran = await run(`kp2pcm() { ${folder}/current/package/dist/kp2pcm.cjs "$@"; }\n${script}`);
+  expect(ran).toMatchObject({ status: 0 });
 }
 
-const change = (from: string, to: string) =>
-  `for file in lb1.conf lb2.conf; do sed -i 's|${from}|${to}|' "$file"; done`;
-const write =
-  'kp2pcm --fencing none -o migration/ lb1=lb1.conf lb2=lb2.conf && git add -A && git commit -qm change';
+async function push(commands: string): Promise<void> {
+  await runAsAuthor(`git checkout -q change; ${commands}; git add -A; git commit -qm change --allow-empty`);
+}
 
-beforeAll(() => {
-  for (const path of [work, programs]) mkdirSync(path);
-  execFileSync(process.execPath, ['build.mjs', join(folder, 'dist')], { cwd: root, stdio: 'pipe' });
-  standIn('kp2pcm', `exec ${folder}/dist/kp2pcm.cjs "$@"`);
-  for (const name of ['npm', 'gh', 'curl']) standIn(name);
-  const began = run(`git init -q -b main && git config user.email a@example.org && git config user.name a
-    cp ${root}fixtures/start/haproxy-pair/lb?.conf . && ${write}
-    git update-ref refs/remotes/origin/main main && git checkout -q -b change
-    ${change('192.0.2.10', '192.0.2.77')}; ${write}`);
-  expect(began).toMatchObject({ status: 0 });
-}, 60_000);
-afterAll(() => rmSync(folder, { recursive: true }));
+async function openPullRequest(kind: 'github' | 'gitlab'): Promise<CommentService> {
+  await runAsAuthor('git checkout -q -f -B change main; git clean -qfd');
+  const service = await startCommentService(kind);
+  onTestFinished(service.close);
+  return service;
+}
 
-const isReady = requireTool('git');
-
-test.skipIf(!isReady)('GitHub Actions', () => {
-  const steps: string[] = github.jobs.migration.steps.flatMap(
-    ({ run: line }: { run?: string }) => line ?? [],
-  );
-  expect(steps).toHaveLength(4);
-  expect(steps.map((step) => run(step).status)).toEqual([0, 0, 0, 0]);
-  expect(readFileSync(join(work, 'comment.md'), 'utf8')).toContain('192.0.2.77');
-  expect(readFileSync(join(folder, 'gh.called'), 'utf8')).toBe('pr comment 7 --body-file comment.md\n');
+/** Runs all steps of the workflow on the merge commit, and returns their exit codes. */
+async function runGithubJob({ url }: CommentService): Promise<number[]> {
+  await runAsAuthor('git checkout -q --detach main; git merge -q --no-ff -m merge change');
+  const temporary = mkdtempSync(join(folder, 'runner-'));
+  const pathFile = join(temporary, 'path');
+  writeFileSync(pathFile, '');
+  const statuses: number[] = [];
+  for (const step of github.jobs.migration.steps.filter(({ run: script }: { run?: string }) => script)) {
+    const { status } = await run(step.run, {
+      PATH: [...readFileSync(pathFile, 'utf8').split('\n').filter(Boolean), process.env['PATH']].join(':'),
+      RUNNER_TEMP: temporary,
+      GITHUB_PATH: pathFile,
+      GITHUB_STEP_SUMMARY: join(temporary, 'summary'),
+      GITHUB_API_URL: url,
+      GITHUB_REPOSITORY: 'ops/clusters',
+      ...(step.env && { TOKEN: serviceToken, PULL_REQUEST: '7' }),
+    });
+    statuses.push(status);
+  }
   expect(JSON.parse(readFileSync(join(work, 'kp2pcm.sarif'), 'utf8')).runs).toHaveLength(1);
-  run('git worktree remove --force ../before; rm comment.md kp2pcm.sarif');
-});
+  rmSync(join(work, 'kp2pcm.sarif'));
+  return statuses;
+}
 
-test.skipIf(!isReady)('GitLab', () => {
-  const { script, after_script: after } = gitlab.migration;
-  expect([...script, ...after].map((line: string) => run(line).status)).toEqual([0, 0, 0, 0, 0]);
-  expect(readFileSync(join(folder, 'curl.called'), 'utf8')).toContain('body@comment.md');
-  run('git worktree remove --force ../before; rm comment.md');
-});
+/** Runs the job in the same checkout each time, as a reused runner does. */
+function runGitlabJob({ url }: CommentService): Promise<Run> {
+  return run(gitlab.migration.script.join('\n'), {
+    CI_API_V4_URL: url,
+    CI_PROJECT_ID: '3',
+    CI_MERGE_REQUEST_IID: '7',
+    CI_MERGE_REQUEST_DIFF_BASE_SHA: execFileSync('git', ['rev-parse', 'main'], {
+      cwd: work,
+      encoding: 'utf8',
+    }).trim(),
+    COMMENT_TOKEN: serviceToken,
+  });
+}
 
-test.skipIf(!isReady)('pre-commit', () => {
-  const [{ entry, files }] = preCommit.repos[0].hooks;
-  expect(run(entry)).toMatchObject({ status: 0 });
-  expect('lb1.conf').toMatch(new RegExp(files));
-  run(change('192.0.2.77', '192.0.2.78'));
-  expect(run(entry).status).toBe(1);
-});
+/** Makes the package of the current build, and that of another build whose rollback.sh has one more line of code. */
+function makePackages(): void {
+  const [current, other] = ['current', 'other'].map((name) => join(folder, name, 'package')) as [
+    string,
+    string,
+  ];
+  execFileSync(process.execPath, ['build.mjs', join(current, 'dist')], { cwd: root, stdio: 'pipe' });
+  cpSync(`${root}package.json`, join(current, 'package.json'));
+  cpSync(current, other, { recursive: true, filter: (path) => !path.endsWith('.cache') });
+  const program = readFileSync(join(other, 'dist/program.cjs'), 'utf8');
+  const changed = program
+    .replaceAll(thisBuild.scriptCode, otherChecksum)
+    .replaceAll('main "$@"\n', 'true\n$&');
+  writeFileSync(join(other, 'dist/program.cjs'), changed);
+  for (const name of ['current', 'other'])
+    execFileSync('tar', ['-czf', `${name}.tgz`, '-C', name, 'package'], { cwd: folder });
+}
 
-test.skipIf(!isReady)('the first pull request gets the report as a comment', () => {
-  run(
-    'git checkout -q . && git rm -rq --cached migration && git commit -qm none && git update-ref refs/remotes/origin/main HEAD',
-  );
-  const step = github.jobs.migration.steps.find(({ run: line = '' }: { run?: string }) =>
-    line.includes('gh pr'),
-  );
-  expect(run(step.run).status).toBe(0);
-  expect(readFileSync(join(work, 'comment.md'), 'utf8')).toMatch(/^# /);
+const isReady = ['git', 'curl'].every(requireTool);
+const raisePriority = "sed -i 's/priority 100/priority 200/' clusters/db/db2.conf";
+const priorityEffect = 'VI_0 is now active on db2, before on db1.';
+
+describe.skipIf(!isReady)('the recipes for pull requests', () => {
+  beforeAll(async () => {
+    makePackages();
+    for (const [cluster, name] of ['db', 'mail', 'web'].entries()) {
+      mkdirSync(join(work, 'clusters', name), { recursive: true });
+      for (const [index, priority] of [150, 100].entries())
+        writeFileSync(
+          join(work, 'clusters', name, `${name}${index + 1}.conf`),
+          pairConfiguration({ cluster, priority }),
+        );
+    }
+    // One directory is written from the top of the repository, and the others from the directory of their cluster.
+    await runAsAuthor(`git init -q -b main; git config user.email a@example.org; git config user.name a
+      mkdir tools; cp ../current.tgz tools/kp2pcm.tgz
+      kp2pcm --fencing none -o clusters/web/migration clusters/web/*.conf
+      for name in db mail; do (cd clusters/$name; kp2pcm --fencing none -o migration ./*.conf); done
+      git add -A; git commit -qm start`);
+  }, 300_000);
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test('GitHub shows the effect of a forgotten regeneration, and updates its comment after the next push', async () => {
+    const service = await openPullRequest('github');
+    await push(raisePriority);
+    expect(await runGithubJob(service)).toEqual([0, 1, 0, 0, 0]);
+    expect(service.comments[1]?.body).toContain(
+      '1 of 3 clusters has changes. 1 output directory is not up to date.',
+    );
+    expect(service.comments[1]?.body).toContain(priorityEffect);
+    await push('kp2pcm regenerate');
+    expect(await runGithubJob(service)).toEqual([0, 0, 0, 0, 0]);
+    const [other, own, ...more] = service.comments.map(({ body }) => body);
+    expect([other, more]).toEqual(['Coverage is unchanged.', []]);
+    expect(own).toContain('#### Cluster db1-db2 (db1, db2) in clusters/db/migration');
+    expect(own).toContain(priorityEffect);
+    expect(own).not.toMatch(/up to date|out of date|mail|web/);
+  });
+
+  test('GitLab names an upgrade as the cause, and works again on the same runner', async () => {
+    const service = await openPullRequest('gitlab');
+    await push('true');
+    expect([(await runGitlabJob(service)).status, service.comments.length]).toEqual([0, 1]);
+    await push('cp ../other.tgz tools/kp2pcm.tgz');
+    const forgotten = await runGitlabJob(service);
+    expect(forgotten.status).toBe(1);
+    expect(forgotten.output).toContain(`and this is ${thisBuild.version} (script code ${otherChecksum})`);
+    expect(forgotten.output).not.toContain('the configuration or an option has changed');
+    await push(`${folder}/other/package/dist/kp2pcm.cjs regenerate`);
+    expect(await runGitlabJob(service)).toMatchObject({ status: 0 });
+    const [, own = '', ...more] = service.comments.map(({ body }) => body);
+    expect(more).toEqual([]);
+    expect(own).toContain('3 of 3 clusters have changes.\n');
+    expect(own.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
+    expect(own.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
+  });
+
+  test('the pre-commit hook fails until the directory is regenerated', async () => {
+    const [{ entry }] = preCommit.repos[0].hooks;
+    await runAsAuthor(`git checkout -q -f -B change main; ${raisePriority}
+      status=0; ${entry} || status=$?; [ $status = 1 ]
+      kp2pcm regenerate; ${entry}`);
+  });
+
+  test('Git marks plan.json as generated, but not the files that a person reads', async () => {
+    const { output } = await run(
+      'cd clusters/db/migration; git check-attr linguist-generated plan.json migrate.sh MIGRATION.md',
+    );
+    expect(output.match(/\w+$/gm)).toEqual(['set', 'unspecified', 'unspecified']);
+  });
 });
