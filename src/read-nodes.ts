@@ -10,6 +10,7 @@ import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { hasCommandPassword } from './keepalived/secrets.ts';
 import { guessScriptServices } from './keepalived/services/script-services.ts';
 import { stoppedChecks } from './keepalived/services/stopped-checks.ts';
+import { readStorage } from './keepalived/services/storage-commands.ts';
 import { actingScripts, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
 import { conditionsWithoutNode, withoutSuperseded } from './keepalived/words/one-mistake-one-message.ts';
@@ -40,6 +41,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
       actingScripts: actingScripts(value, read),
       stoppedChecks: stoppedChecks(value, read),
       scriptServices: guessScriptServices(value, read),
+      storage: readStorage(value, read),
     };
     const diagnostics = [...fewEnough(ast.diagnostics), ...fewEnough(said.diagnostics)];
     return { name, path, text, unread, configuration, diagnostics };

@@ -6,6 +6,7 @@ import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { pacemakerFindings } from '../mapping/findings.ts';
+import { storageFindings } from '../mapping/services/storage-findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
 
 /** Messages about the command line, and about the files to write or compare. */
@@ -65,6 +66,7 @@ const stages = [
   companionFindings,
   pacemakerFindings,
   profileFindings,
+  storageFindings,
   verifyFindings,
   useFindings,
 ];

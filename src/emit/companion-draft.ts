@@ -8,9 +8,11 @@ import {
   serviceCallOf,
   unitOfProcess,
 } from '../keepalived/services/service-idioms.ts';
+import { nfsServerUnits } from '../keepalived/services/storage-commands.ts';
 import type { TrackedProcess } from '../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { type MovingGroup, nameGroups } from '../mapping/addresses/moving-group.ts';
+import { type FoundStorage, findStorage } from '../mapping/services/found-storage.ts';
 import {
   hasOneWeight,
   keyOf,
@@ -23,6 +25,7 @@ import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, lineOf } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
+import { proposeStorage } from './storage-draft.ts';
 
 /** How one line uses a unit. */
 interface Mention {
@@ -38,8 +41,7 @@ interface Mention {
 }
 
 /** By unit what checks and notify scripts say of it, group by group in the order of the lines. */
-function mentionedServices(cluster: FailoverCluster): Map<string, Mention[]> {
-  const groups = nameGroups(cluster, new ElementIds(), {}).filter(({ addresses }) => addresses.length > 0);
+function mentionedServices(cluster: FailoverCluster, groups: readonly MovingGroup[]): Map<string, Mention[]> {
   const all = groups.flatMap((group) => [...checksOf(group, cluster), ...startsOf(group)]);
   return groupedBy(all, ({ unit }) => unit);
 }
@@ -103,7 +105,12 @@ const width = 100;
  */
 export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
-  const mentioned = mentionedServices(cluster);
+  const groups = nameGroups(cluster, new ElementIds(), {}).filter(({ addresses }) => addresses.length > 0);
+  const mentioned = mentionedServices(cluster, groups);
+  const storage = groups.map((group) => ({
+    instance: group.source.name,
+    found: findStorage(group, cluster),
+  }));
   const sections = [
     prose(
       `kp2pcm.yaml: settings for the migration that keepalived.conf does not have. Written by kp2pcm init from ${sources}.`,
@@ -122,7 +129,8 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
     nodesSection(cluster),
     fencingSection(cluster),
     checksSection(mentioned),
-    servicesSection(cluster, mentioned),
+    servicesSection(cluster, mentioned, storage),
+    drbdSection(storage),
   ].filter((lines) => lines.length > 0);
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
@@ -185,13 +193,20 @@ function checksSection(mentioned: ReadonlyMap<string, readonly Mention[]>): stri
 function servicesSection(
   cluster: FailoverCluster,
   mentioned: ReadonlyMap<string, readonly Mention[]>,
+  storage: readonly GroupStorage[],
 ): string[] {
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
   // A group may also move only routes.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
-  if (mentioned.size === 0) {
+  // A node has one NFS server. If several instances use it, it runs as a clone.
+  const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
+  const isMovingServer = server !== undefined && otherServers.length === 0;
+  const stored = storage.flatMap((own) =>
+    proposeStorage(own.instance, own.found, isMovingServer && own === server),
+  );
+  if (mentioned.size + stored.length === 0) {
     return [
       ...prose('Services that follow the addresses of an instance, or run on every node.'),
       ...proposal([
@@ -207,7 +222,33 @@ function servicesSection(
       'Services that the scripts check or start. Without these lines the services are only checked, as with Keepalived. With them, Pacemaker starts, monitors and stops them. A notify script that only starts or stops such a service is then no longer run. A check that only tests such a service is replaced by needed-by, with its weight.',
     ),
     ...proposal(['services:']),
-    ...[...mentioned].flatMap(([unit, mentions]) => serviceLines(unit, mentions, taken)),
+    ...stored.flatMap(({ name, remarks, lines }) => [
+      ...prose(...remarks),
+      ...proposal([`  ${freeName(name, taken)}:`, ...lines.map((line) => `    ${line}`)]),
+    ]),
+    ...[...mentioned]
+      .filter(([unit]) => !isMovingServer || !nfsServerUnits.includes(unit))
+      .flatMap(([unit, mentions]) => serviceLines(unit, mentions, taken)),
+  ];
+}
+
+interface GroupStorage {
+  readonly instance: string;
+  readonly found: FoundStorage;
+}
+
+function drbdSection(storage: readonly GroupStorage[]): string[] {
+  const lines = storage.flatMap(({ instance, found: { drbd, disks } }) => {
+    const usesDrbd = drbd !== undefined || disks.some(({ device }) => device?.startsWith('/dev/drbd'));
+    const name = drbd !== undefined && /^(?!all$)[\w-]{1,40}$/.test(drbd) ? `drbd-${drbd}` : 'drbd';
+    return usesDrbd ? [`  ${quoteYaml(instance)}:`, `    follows: ${name}-clone`] : [];
+  });
+  if (lines.length === 0) return [];
+  return [
+    ...prose(
+      'The notify scripts use DRBD. Create a promotable resource for it in the cluster, as docs/nfs.md describes. With these lines, the instance follows that resource and mounts the disk after the promotion.',
+    ),
+    ...proposal(['instances:', ...lines]),
   ];
 }
 

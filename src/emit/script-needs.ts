@@ -24,6 +24,7 @@ const requirements: Readonly<Record<string, Requirement>> = {
     debian: 'ldirectord',
     fedora: 'ldirectord',
   },
+  'ocf:heartbeat:nfsserver': { programs: ['exportfs'], debian: 'nfs-kernel-server', fedora: 'nfs-utils' },
   'ocf:heartbeat:nfsnotify': {
     programs: ['killall', 'pgrep', 'sm-notify'],
     debian: 'psmisc nfs-common',

@@ -36,6 +36,8 @@ const hasNotifyScripts = (plan: Plan) =>
 const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
+const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
+
 /** In the order in which they stand in a script. A part that adds to a hook stands after the parts that set it. */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
@@ -101,6 +103,10 @@ const parts: readonly Part[] = [
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
+  { name: 'nfs', in: running, when: hasNfsServer },
+  { name: 'nfs-preflight', in: ['migrate.sh'], when: hasNfsServer },
+  { name: 'nfs-cutover', in: ['migrate.sh'], when: hasNfsServer },
+  { name: 'nfs-rollback', in: ['rollback.sh'], when: hasNfsServer },
   { name: 'followed', in: changing, when: ({ followed = [] }) => followed.length > 0 },
   { name: 'mounts', in: checking, when: (plan) => contentsOf(plan).hasMounts },
   { name: 'adopt-states', in: ['migrate.sh'], when: usesAgent(/^ocf:kp2pcm:notify$/) },

@@ -1,6 +1,7 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { GlobalDefinitions } from './global-settings.ts';
+import type { NotifyScript } from './instances/notify-scripts.ts';
 import type { SyncGroup } from './instances/sync-group.ts';
 import type { VrrpInstance } from './instances/vrrp-instance.ts';
 import type { LvsConfiguration } from './lvs/lvs-configuration.ts';
@@ -32,6 +33,7 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly actingScripts?: readonly ActingScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
+  readonly storage?: NodeStorage;
   /** Directives that Keepalived does nothing with, and why. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
   /** Passwords, of which nothing is left in all the rest. */
@@ -41,11 +43,10 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
 }
 
 // The types of the parts stand beside the readers from which they are inferred. Later stages find them here.
-export type { NotifyScript } from './instances/notify-scripts.ts';
 export type { VirtualAddress } from './instances/virtual-address.ts';
 export type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 export type { ScriptUser } from './tracking/vrrp-script.ts';
-export type { GlobalDefinitions, SyncGroup, VrrpInstance, VrrpScript };
+export type { GlobalDefinitions, NotifyScript, SyncGroup, VrrpInstance, VrrpScript };
 
 /** What a script does to Keepalived itself. */
 export interface KeepalivedCall {
@@ -105,4 +106,33 @@ export interface ScriptService {
   readonly script: string;
   readonly file: string;
   readonly unit: string;
+}
+
+/** What is known about the disks and the NFS exports of a node. The lists are empty without a copy of its files. */
+export interface NodeStorage {
+  readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;
+  readonly fstab: readonly MountEntry[];
+  readonly exports: readonly ExportEntry[];
+}
+
+/** A command that a notify script runs. `other` is any command that may do something else, or an unknown file. */
+export type StorageCommand =
+  | ({ readonly kind: 'mount' } & Partial<MountEntry>)
+  | { readonly kind: 'unmount'; readonly target: string }
+  | { readonly kind: 'export'; readonly exports: readonly ExportEntry[] }
+  | { readonly kind: 'drbd'; readonly resource: string }
+  | { readonly kind: 'nfs-server' | 'other' };
+
+/** The arguments of mount(8), or a line of /etc/fstab. */
+export interface MountEntry {
+  readonly device: string | undefined;
+  readonly directory: string | undefined;
+  readonly type: string | undefined;
+  readonly options: string | undefined;
+}
+
+export interface ExportEntry {
+  readonly directory: string;
+  readonly clients: string;
+  readonly options: string;
 }

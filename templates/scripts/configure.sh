@@ -22,6 +22,8 @@ queue_command() { # PROGRAM WORD...
     queue pcs --force -f "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
     queue_ipv6_vip "$NEW_CIB" "${@:2}"
+  elif [[ ${5:-} == ocf:heartbeat:nfsserver ]]; then
+    queue_nfs_server "$NEW_CIB" "${@:2}"
   else
     queue pcs -f "$NEW_CIB" "${@:2}"
   fi

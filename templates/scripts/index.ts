@@ -25,6 +25,10 @@ import mergePlans from './merge-plans.py?raw';
 import migrate from './migrate.sh?raw';
 import mounts from './mounts.sh?raw';
 import needs from './needs.sh?raw';
+import nfs from './nfs.sh?raw';
+import nfsCutover from './nfs-cutover.sh?raw';
+import nfsPreflight from './nfs-preflight.sh?raw';
+import nfsRollback from './nfs-rollback.sh?raw';
 import nodeParameters from './node-parameters.sh?raw';
 import nodeState from './node-state.sh?raw';
 import nodes from './nodes.sh?raw';
@@ -82,6 +86,10 @@ export const scriptParts = {
   migrate,
   mounts,
   needs,
+  nfs,
+  'nfs-cutover': nfsCutover,
+  'nfs-preflight': nfsPreflight,
+  'nfs-rollback': nfsRollback,
   'node-parameters': nodeParameters,
   'node-state': nodeState,
   nodes,

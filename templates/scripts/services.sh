@@ -126,9 +126,6 @@ give_back_units() {
       ocf:heartbeat:nginx)
         warn "The cluster looks after $id no more. If systemd started it before: systemctl enable --now nginx"
         ;;
-      ocf:heartbeat:nfsserver)
-        warn "The cluster looks after $id no more. If systemd started it before: systemctl enable --now nfs-server"
-        ;;
     esac
   done
 }

@@ -107,14 +107,14 @@ describe('check.sh with stubs for its tools', () => {
     [
       'where its resource runs',
       'lb1 /srv/it is\n',
-      /^ok .*\/srv\/it is is mounted on lb1 and nowhere else$/m,
+      /^ok .*\/srv\/it is is mounted on lb1\nok .* is mounted on no other node$/m,
       0,
     ],
-    ['nowhere', '', /\/srv\/it is is mounted on no node, and VI_1-service runs on lb1/, 1],
+    ['nowhere', '', /\/srv\/it is is not mounted on lb1, and VI_1-service runs on lb1/, 1],
     [
       'elsewhere too',
       'lb1 /srv/it is\nlb2 /srv/it is\n',
-      /is mounted on lb1 lb2, and VI_1-service runs on lb1/,
+      /is mounted on lb2, where VI_1-service does not run/,
       1,
     ],
   ])('looks where the disk of a group is mounted: %s', (_, mounts, message, expected) => {

@@ -22,7 +22,7 @@ const disk =
 const worker = 'services:\n  work:\n    follows: VI_1\n    agent: systemd:app-worker\n';
 
 it.each([
-  [disk, '/usr/bin/mount /srv/data/', '/srv/data'],
+  [disk, "sh -c 'mount /srv/data/; /opt/reindex'", '/srv/data'],
   [disk, "sh -c 'mount /dev/vg/data /mnt'", '/dev/vg/data'],
   [worker, "sh -c 'systemctl start app-worker.service; logger x'", 'app-worker'],
 ])('names a notify script that has a word of a service of kp2pcm.yaml: %s %s', (services, script, word) => {

@@ -73,6 +73,13 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
       origin,
     })),
     ...contentsOf(plan)
+      .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:nfsserver')
+      .map(({ origin }) => ({
+        what: 'an NFS server',
+        reason: 'Only the full script checks the shared disk and stops the servers on the other nodes.',
+        origin,
+      })),
+    ...contentsOf(plan)
       .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo')
       .map(({ origin }) => ({
         what: 'a notify FIFO',

@@ -248,6 +248,6 @@ function refusedAgent({ what, parameters }: Service): Diagnostic | [] {
     summary: `${agent} must be promoted, which kp2pcm does not do`,
     detail: 'As a member of a group or a plain clone it would start and never be promoted.',
     at,
-    help: `make it in the cluster before the migration (pcs resource create ${name} ${agent} … promotable), and let the instance follow it: \`follows: ${name}-clone\` under \`instances\`; what needs its data is added manually`,
+    help: `make it in the cluster before the migration (pcs resource create ${name} ${agent} … promotable), and let the instance follow it: \`follows: ${name}-clone\` under \`instances\`; services that follow the instance then start after the promotion`,
   });
 }

@@ -2,7 +2,7 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { fateInWords } from '../../plan/plan.ts';
+import { type FateInWords, fateInWords } from '../../plan/plan.ts';
 import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -19,6 +19,8 @@ interface ServiceWords {
   /** What replaces the weight. */
   readonly weight: string;
   readonly where?: string;
+  /** Set if the monitor does not take the interval of the check. */
+  readonly interval?: FateInWords | undefined;
   /** The effect of its failures. */
   readonly failing?: string;
   /** How to leave the service to systemd. */
@@ -30,7 +32,7 @@ interface ServiceWords {
 /** The fates of checks whose service the cluster runs instead, by default on every node. */
 function serviceFates(
   definitions: readonly BoundDirective[],
-  { id, unit, weight, where = 'on every node', failing, left, patient }: ServiceWords,
+  { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
 ): RuleFate[] {
   const counts = `One failed monitor of ${id} is enough, and Pacemaker tries again on the node after 60 s.`;
   return definitions.flatMap((definition) =>
@@ -41,7 +43,7 @@ function serviceFates(
       lines: {
         script: `${id} is the service that it checked.`,
         process: `${id} is the service that it checked.`,
-        interval: `The monitor interval of ${id}.`,
+        interval: interval ?? `The monitor interval of ${id}.`,
         weight,
         user: { fate: 'not-needed', reason: 'The unit of systemd defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and knows its state.' },
@@ -177,6 +179,14 @@ function asClone({ service: { name, what, found }, unit }: AskedService): string
     : `write \`clone: true\` for ${name.value} in kp2pcm.yaml, without follows`;
 }
 
+function usualNfsInterval(id: string): FateInWords {
+  return fateInWords(
+    'approximate',
+    `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
+    `Nothing needs doing unless a failure must be noticed sooner. Then \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+  );
+}
+
 function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
   const { name, service, unit, group, effects, definitions, isTold } = found;
   const { name: instance } = group.source;
@@ -196,6 +206,7 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
         unit,
         weight: `${id} runs where the addresses are.`,
         where: `with the addresses of ${instance}`,
+        interval: what.kind === 'nfs' ? usualNfsInterval(id) : undefined,
         failing,
         left: `If ${unit} should run on every node, ${asClone(found)}, and \`needed-by: ${instance}\`; then translate again.`,
         patient,

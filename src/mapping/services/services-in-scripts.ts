@@ -11,7 +11,8 @@ import type { Rule, RuleContext } from '../rule.ts';
 import { type PlacedService, serviceInWords } from './placed-service.ts';
 import { runService } from './service.ts';
 import { buildResources } from './service-resources.ts';
-import { type CalledService, scriptFilesOf, scriptsOf } from './settled-services.ts';
+import { type CalledService, scriptsOf } from './settled-services.ts';
+import { reportStorage } from './storage-messages.ts';
 
 const name = 'notified-service';
 
@@ -85,13 +86,17 @@ function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
 export const coveredScript: Rule = {
   name: 'covered-script',
   sentence:
-    'a notify script that only starts or stops a service which the cluster runs with the same addresses is replaced by that service',
-  apply({ services: { called }, cluster }) {
+    'a notify script that only starts or stops a service, or mounts a disk, which the cluster runs with the same addresses is replaced by that service',
+  apply(context) {
+    const {
+      services: { called },
+      cluster,
+    } = context;
     const replaced = called.filter(({ isLeft }) => isLeft);
     const against = called.filter(({ isAgainst }) => isAgainst);
     // Nodes that share a file share the line.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
-    return {
+    const starts = {
       fates: replaced.flatMap(scriptFate),
       diagnostics: [
         ...[...groupedBy(replaced, ({ service }) => service).values()].map(([first]) =>
@@ -100,6 +105,7 @@ export const coveredScript: Rule = {
         ...[...lines.values()].map(([first]) => stillRun(first)),
       ],
     };
+    return [starts, reportStorage(context)];
   },
 };
 
@@ -127,13 +133,15 @@ export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
     'a notify script that may manage what a service of kp2pcm.yaml manages is run unchanged, with a warning',
-  apply({ groups, services: { all } }) {
+  apply({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) => (service.found ? [] : [{ service, words: wordsOf(service) }]));
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
     return groups.map((group): Contribution => {
       // Scripts that only start or stop a service are handled by other rules.
-      const scripts = scriptsOf(group).flatMap(({ script, call }) => (call ? [] : [script]));
+      const scripts = scriptsOf(group).flatMap(({ script, call }) =>
+        call || replaced.has(script) ? [] : [script],
+      );
       const named = scripts.flatMap((script) => {
         const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
         const own = new Set(written.map(plainWord));
@@ -145,7 +153,7 @@ export const serviceInScript: Rule = {
       const inFiles = scripts.filter(({ argv }) => scriptFileOf(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${scriptFilesOf(group).join(', ')} on every node, and remove what starts, stops, mounts or unmounts anything of ${names.join(', ')}: the cluster does that, and the scripts are still run.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node, and remove what starts, stops, mounts or unmounts anything of ${names.join(', ')}: the cluster does that, and the scripts are still run.`,
         when: 'before',
         from: placesOf(inFiles.map(({ from }) => from)),
       };

@@ -1,0 +1,107 @@
+import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.ts';
+import { type FoundStorage, isSamePath } from '../mapping/services/found-storage.ts';
+import { quoteYaml } from './escaped-text.ts';
+
+/** A service that `init` proposes: the name it should get, remarks for the user, and the lines below the name. */
+export interface StorageProposal {
+  readonly name: string;
+  readonly remarks: readonly string[];
+  readonly lines: readonly string[];
+}
+
+/**
+ * Proposes the services for the disks and the NFS server of a group.
+ *
+ * @param hasServer whether this group gets the NFS server, of which a node has only one
+ */
+export function proposeStorage(instance: string, found: FoundStorage, hasServer: boolean): StorageProposal[] {
+  const follows = `follows: ${quoteYaml(instance)}`;
+  const exportedDisk = found.disks.find((disk) => found.exports.some((entry) => isOnDisk(entry, disk)));
+  const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
+  // They come first, so that they are mounted before the server exports them.
+  const disks = found.disks
+    .filter((disk) => disk !== serverDisk)
+    .map((disk) => ({ name: 'disk', remarks: listUnknown(disk), lines: [follows, ...describeDisk(disk)] }));
+  if (!hasServer) return disks;
+  const exports = [
+    ...new Map(found.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
+  ];
+  const example = {
+    directory: serverDisk?.directory ?? '/srv/nfs',
+    clients: '192.0.2.0/24',
+    options: 'rw,sync',
+  };
+  const remarks = [
+    ...(serverDisk
+      ? listUnknown(serverDisk)
+      : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
+    ...(exports.length > 0
+      ? []
+      : [
+          'The export is an example, because /etc/exports is not among the given files. Copy the real ones from exportfs -s, with their fsid.',
+        ]),
+  ];
+  const block = [
+    ...(serverDisk ? describeDisk(serverDisk) : []),
+    'exports:',
+    ...indent(describeExports(exports.length > 0 ? exports : [example])),
+  ];
+  return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
+}
+
+const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+function isOnDisk({ directory }: ExportEntry, { directory: mountPoint }: Partial<MountEntry>): boolean {
+  return isSamePath(directory, mountPoint) || directory.startsWith(`${mountPoint?.replace(/\/+$/, '')}/`);
+}
+
+/** A value with a shell variable is not known, and a directory must be absolute. */
+function keepKnownValues({ device, directory, type }: Partial<MountEntry>) {
+  const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
+  return {
+    device: keep(device),
+    directory: directory?.startsWith('/') ? keep(directory) : undefined,
+    type: keep(type),
+  };
+}
+
+function listUnknown(disk: Partial<MountEntry>): string[] {
+  const unknown = Object.entries(keepKnownValues(disk)).flatMap(([key, value]) =>
+    value === undefined ? key : [],
+  );
+  if (unknown.length === 0) return [];
+  return [
+    `These values are examples: ${unknown.join(', ')}. findmnt on the active node shows the real ones.`,
+  ];
+}
+
+/** Options that only matter in /etc/fstab. */
+const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
+
+function describeDisk(disk: Partial<MountEntry>): string[] {
+  const { device = '/dev/vg0/data', directory = '/srv/data', type = 'ext4' } = keepKnownValues(disk);
+  const options = (disk.options?.split(',') ?? []).filter((option) => !bootOptions.test(option)).join(',');
+  const values = Object.entries({ device, directory, type, options }).filter(([, value]) => value !== '');
+  return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
+}
+
+/** Each directory keeps its fsid. A directory without one gets a free number, the same for all its clients. */
+function describeExports(exports: readonly ExportEntry[]): string[] {
+  const fsids = new Map<string, string>();
+  for (const { directory, options } of exports) {
+    const [, given] = /(?:^|,)fsid=([^,]+)/.exec(options) ?? [];
+    if (given !== undefined) fsids.set(directory, given === 'root' ? '0' : given);
+  }
+  const taken = new Set(fsids.values());
+  let number = 0;
+  return exports.flatMap(({ directory, clients, options }) => {
+    while (!fsids.has(directory)) if (!taken.has(`${++number}`)) fsids.set(directory, `${number}`);
+    const others = options.split(',').filter((option) => option !== '' && !option.startsWith('fsid='));
+    return [
+      `- directory: ${quoteYaml(directory)}`,
+      `  clients: ${quoteYaml(clients)}`,
+      ...(others.length > 0 ? [`  options: ${quoteYaml(others.join(','))}`] : []),
+      `  fsid: ${quoteYaml(fsids.get(directory) ?? '')}`,
+    ];
+  });
+}

@@ -1,0 +1,114 @@
+import type { NodeConfiguration, NodeStorage, NotifyScript, StorageCommand } from '../node-configuration.ts';
+import type { ReadScript } from '../tracking/keepalived-calls.ts';
+import { commandsRun } from './commands-run.ts';
+import { serviceCallsOf, unitsOfAgent } from './service-idioms.ts';
+import { parseExports, parseFstab } from './storage-files.ts';
+
+export const nfsServerUnits: readonly string[] = unitsOfAgent('nfsserver');
+
+/** What the notify scripts of a node do with disks and NFS, and what its /etc/fstab and /etc/exports say. */
+export function readStorage({ instances, syncGroups }: NodeConfiguration, read: ReadScript): NodeStorage {
+  const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
+    notifyScripts.map((script) => [script, findCommands(script, name, read)] as const),
+  );
+  return {
+    commands: new Map(scripts),
+    fstab: parseFstab(read('/etc/fstab')?.text ?? ''),
+    exports: parseExports(read('/etc/exports')?.text ?? ''),
+  };
+}
+
+/** `commandsRun` leaves these commands out, although they can change something. */
+const hiddenEffects =
+  /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
+
+/** The commands that a notify script runs in any state. */
+function findCommands({ event, argv }: NotifyScript, owner: string, read: ReadScript): StorageCommand[] {
+  const texts = [argv.join(' ')];
+  const readAndKeep: ReadScript = (path) => {
+    const file = read(path);
+    if (file) texts.push(file.text);
+    return file;
+  };
+  const calls =
+    event === 'any'
+      ? ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map((state) => [...argv, 'INSTANCE', owner, state, '100'])
+      : [argv];
+  const commands = calls
+    .flatMap((call) => commandsRun(call, readAndKeep))
+    .flatMap(({ words }) => classify(words));
+  return texts.some((text) => hiddenEffects.test(text)) ? [...commands, { kind: 'other' }] : commands;
+}
+
+/** Commands that change nothing. */
+const passive = /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
+
+function classify(command: readonly string[]): StorageCommand[] {
+  const text = command.join(' ');
+  const [path = '', ...words] = text.replace(/\s*(?:&>|[12]?>>?)\s*\S+/g, '').split(' ');
+  const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
+  if (/\$\(|`/.test(text)) return [{ kind: 'other' }];
+  if (passive.test(program)) return [];
+  if (program === 'mount') return [parseMount(words)];
+  const operands = words.filter((word) => !word.startsWith('-'));
+  if (program === 'umount' && operands.length > 0)
+    return operands.map((target) => ({ kind: 'unmount', target }));
+  if (program === 'exportfs') return [parseExportfs(words)];
+  const [verb, resource] = operands;
+  if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
+    return [{ kind: 'drbd', resource }];
+  const calls = serviceCallsOf([path, ...words]);
+  return [
+    {
+      kind:
+        calls.length > 0 && calls.every(({ unit }) => nfsServerUnits.includes(unit)) ? 'nfs-server' : 'other',
+    },
+  ];
+}
+
+/** Separates options with a value from operands. Other options are dropped. */
+function splitOptions(words: readonly string[], valued: RegExp) {
+  const values = new Map<string, string>();
+  const operands: string[] = [];
+  for (let index = 0; index < words.length; index++) {
+    const word = words[index] ?? '';
+    if (valued.test(word)) values.set(word, words[++index] ?? '');
+    else if (!word.startsWith('-')) operands.push(word);
+  }
+  return { values, operands };
+}
+
+function parseMount(words: readonly string[]): StorageCommand {
+  const { values, operands } = splitOptions(words, /^(?:-[toUL]|--types|--options)$/);
+  const type = values.get('-t') ?? values.get('--types');
+  const options = values.get('-o') ?? values.get('--options');
+  const tags = [
+    values.has('-U') && `UUID=${values.get('-U')}`,
+    values.has('-L') && `LABEL=${values.get('-L')}`,
+  ];
+  const [first, second, ...more] = [...tags.filter((tag) => tag !== false), ...operands];
+  const isNewMount = !/(?:^|[\s,])(?:-[BRM]|(?:--)?(?:r?bind|move|remount))(?:$|[\s,])/.test(words.join(' '));
+  if (first === undefined || more.length > 0 || !isNewMount) return { kind: 'other' };
+  // A single operand is looked up in /etc/fstab.
+  const isDevice = second !== undefined || /^(?:\/dev\/|[A-Z]+=)/.test(first);
+  return {
+    kind: 'mount',
+    device: isDevice ? first : undefined,
+    directory: isDevice ? second : first,
+    type,
+    options,
+  };
+}
+
+function parseExportfs(words: readonly string[]): StorageCommand {
+  const { values, operands } = splitOptions(words, /^-[a-z]*o$/);
+  const [options = ''] = values.values();
+  const unexports = words.some((word) => /^-[a-z]*u/.test(word));
+  const exports = operands.flatMap((operand) => {
+    const [, clients, directory] = /^(.+?):(\/.*)$/.exec(operand) ?? [];
+    return clients === undefined || directory === undefined || unexports
+      ? []
+      : [{ directory, clients, options }];
+  });
+  return { kind: 'export', exports };
+}

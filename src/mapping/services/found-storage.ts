@@ -1,0 +1,101 @@
+import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
+import { findAskedUnit } from '../../keepalived/services/script-services.ts';
+import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
+import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
+import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
+import { notifyOwners } from '../notify/notify-owners.ts';
+import { trackingOf } from '../tracking/tracking.ts';
+import { sharedTypes } from './placed-service.ts';
+
+/** The disks and the NFS server that the scripts of a group manage with Keepalived. */
+export type FoundStorage = ReturnType<typeof findStorage>;
+
+export function findStorage(group: MovingGroup, { configurations }: FailoverCluster) {
+  const storages = configurations.flatMap(({ storage }) => storage ?? []);
+  const scripts = notifyOwners(group)
+    .flatMap(({ members }) => members.flatMap(({ configured }) => configured.scripts.filter(isRun)))
+    .map((script) => {
+      const commands = storages.flatMap((storage) => storage.commands.get(script) ?? []);
+      return {
+        script,
+        commands: commands.map((command) =>
+          command.kind === 'mount' ? { ...command, ...completeFromFstab(command, storages) } : command,
+        ),
+      };
+    });
+  const commands = scripts.flatMap(({ script: { from }, commands: own }) =>
+    own.map((command) => ({ ...command, from })),
+  );
+  const mounts = commands.filter((command) => command.kind === 'mount');
+  const nfsLines = [
+    ...findNfsChecks(group, configurations),
+    ...commands.flatMap(({ kind, from }) => (kind === 'nfs-server' || kind === 'export' ? [from] : [])),
+  ];
+  return {
+    scripts,
+    /** Disks that only one node may mount, each once. */
+    disks: [
+      ...new Map(
+        mounts
+          .filter(isDisk)
+          .reverse()
+          .map((mount) => [mount.directory ?? mount.device, mount]),
+      ).values(),
+    ].reverse(),
+    /** The first line that checks, starts or configures an NFS server. */
+    nfsLine: nfsLines[0],
+    /** Those of the commands, and those of /etc/exports of the first node that has any. */
+    exports: [
+      ...commands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),
+      ...(storages.find(({ exports }) => exports.length > 0)?.exports ?? []),
+    ],
+    /** The DRBD resource that a script promotes or demotes. */
+    drbd: commands.find((command) => command.kind === 'drbd')?.resource,
+  };
+}
+
+/** `host:/path` and `//host/share` are network file systems, whatever their type. */
+function isDisk({ device = '', type = '' }: Partial<MountEntry>): boolean {
+  return !sharedTypes.test(type) && !/^\/\/|:\//.test(device);
+}
+
+function completeFromFstab(
+  mount: Partial<MountEntry>,
+  storages: readonly NodeStorage[],
+): Partial<MountEntry> {
+  const entry = storages
+    .flatMap(({ fstab }) => fstab)
+    .find(({ device, directory }) =>
+      mount.directory === undefined ? device === mount.device : isSamePath(directory, mount.directory),
+    );
+  // With a device and a directory, mount(8) does not read the options of /etc/fstab.
+  const readsFstab = mount.device === undefined || mount.directory === undefined;
+  return {
+    device: mount.device ?? entry?.device,
+    directory: mount.directory ?? entry?.directory,
+    type: mount.type ?? entry?.type,
+    options: [readsFstab && entry?.options, mount.options].filter(Boolean).join(',') || undefined,
+  };
+}
+
+export function isSamePath(one: string | undefined, other: string | undefined): boolean {
+  return one !== undefined && one.replace(/\/+$/, '') === other?.replace(/\/+$/, '');
+}
+
+function findNfsChecks(
+  { source }: MovingGroup,
+  configurations: FailoverCluster['configurations'],
+): BoundDirective[] {
+  const tracked = new Set(trackingOf(source).effects.map(({ kind, name }) => `${kind} ${name}`));
+  return configurations.flatMap(({ scripts, trackProcesses, scriptServices = [] }) => {
+    const guessed = new Map(scriptServices.map(({ script, unit }) => [script, unit]));
+    const checks = [
+      ...scripts.filter(({ name }) => tracked.has(`script ${name}`)),
+      ...trackProcesses.filter(({ name }) => tracked.has(`process ${name}`)),
+    ];
+    return checks
+      .filter((check) => nfsServerUnits.includes(findAskedUnit(check) ?? guessed.get(check.name) ?? ''))
+      .map(({ directive }) => directive);
+  });
+}

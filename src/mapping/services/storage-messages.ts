@@ -1,0 +1,70 @@
+import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
+import { groupedBy } from '../../../grammar/source/grouped.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
+import { isFenced } from '../cluster-settings/fencing-and-quorum.ts';
+import { type Contribution, fatesOf } from '../contribution.ts';
+import type { RuleContext } from '../rule.ts';
+import { findStorage, isSamePath } from './found-storage.ts';
+import { storageFindings } from './storage-findings.ts';
+import { filesystemOf, type StorageScript } from './storage-scripts.ts';
+
+/** Reports disks and NFS servers that the scripts manage, and gives outcomes to the scripts that services replace. */
+export function reportStorage(context: RuleContext): Contribution {
+  const { storageScripts } = context.services;
+  return {
+    fates: storageScripts.flatMap(({ script, group, services }) =>
+      fatesOf(
+        [script.from],
+        'equivalent',
+        `The script only manages the storage of ${services.join(' and ')}. The cluster starts that before the VIPs of ${group.id} and stops it after them.`,
+      ),
+    ),
+    diagnostics: [
+      ...[...groupedBy(storageScripts, ({ group }) => group).values()].map(([first]) =>
+        reportReplaced(first),
+      ),
+      ...context.groups.flatMap((group) => reportUnmanaged(group, context)),
+    ],
+  };
+}
+
+function reportReplaced({ script, group, services }: StorageScript): Diagnostic {
+  return report(storageFindings.storageScriptsReplaced, {
+    summary: `${services.join(' and ')} of kp2pcm.yaml replaces the notify scripts of ${group.source.name} that manage its storage`,
+    detail: 'The cluster does not run these scripts. Leave them in keepalived.conf for a rollback.',
+    at: script.from.directive.span,
+  });
+}
+
+function reportUnmanaged(group: MovingGroup, context: RuleContext): Diagnostic[] {
+  const { name } = group.source;
+  const { all } = context.services;
+  const { disks, nfsLine } = findStorage(group, context.cluster);
+  const managed = all.flatMap((service) => filesystemOf(service) ?? []);
+  const unmanaged = disks.filter((disk) =>
+    managed.every(
+      ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),
+    ),
+  );
+  const block = nfsLine ? 'nfs' : 'filesystem';
+  const isSafe = isFenced(context);
+  const mounts = unmanaged.map(({ device, directory, from }) =>
+    report(isSafe ? storageFindings.mountInScript : storageFindings.mountWithoutFencing, {
+      summary: `a notify script of ${name} mounts ${device ?? directory}${isSafe ? '' : ', and the cluster has no fencing'}`,
+      detail: isSafe
+        ? 'The cluster does not wait for notify scripts, so the next node may mount the disk before this node has unmounted it.'
+        : 'If the nodes share this disk and lose contact, both mount it. That destroys the data. Keepalived has the same risk.',
+      at: from.directive.span,
+      help: `add ${isSafe ? '' : 'fencing devices and '}a service with \`${block}\` to kp2pcm.yaml; kp2pcm init proposes it`,
+    }),
+  );
+  const isServerManaged = all.some(({ found, units }) => !found && units.includes('nfs-server'));
+  if (!nfsLine || isServerManaged) return mounts;
+  const server = report(storageFindings.nfsServerFound, {
+    summary: `the scripts of ${name} check or control an NFS server`,
+    detail: 'This plan does not move the exports and the locks of the clients with the VIPs.',
+    at: nfsLine.directive.span,
+    help: 'add a service with `nfs` to kp2pcm.yaml; kp2pcm init proposes it, and docs/nfs.md describes the migration',
+  });
+  return [server, ...mounts];
+}

@@ -1,0 +1,67 @@
+import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
+import type { MountedFilesystem } from '../../companion/services.ts';
+import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
+import type { MovingGroup } from '../addresses/moving-group.ts';
+import { findStorage, isSamePath } from './found-storage.ts';
+import type { PlacedService } from './placed-service.ts';
+
+/** A notify script that does nothing but the work of the storage services in its group. */
+export interface StorageScript {
+  readonly script: NotifyScript;
+  readonly group: MovingGroup;
+  /** The names of these services. */
+  readonly services: readonly string[];
+}
+
+export function filesystemOf({ what }: PlacedService): MountedFilesystem | undefined {
+  if (what.kind === 'filesystem') return what.filesystem;
+  if (what.kind === 'nfs') return what.nfs.filesystem;
+  return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
+}
+
+/** Finds the notify scripts that `nfs` and `filesystem` of kp2pcm.yaml replace. An unknown command keeps a script. */
+export function findStorageScripts(
+  cluster: FailoverCluster,
+  groups: readonly MovingGroup[],
+  services: readonly PlacedService[],
+): StorageScript[] {
+  return groups.flatMap((group) => {
+    const members = services.filter(
+      (service) => service.home === group && (service.what.kind === 'nfs' || filesystemOf(service)),
+    );
+    if (members.length === 0) return [];
+    const names = members.map(({ name }) => name.value);
+    return findStorage(group, cluster)
+      .scripts.filter(({ commands }) => commands.length > 0)
+      .filter(({ commands }) => commands.every((command) => isDoneByCluster(command, group, members)))
+      .map(({ script }) => ({ script, group, services: names }));
+  });
+}
+
+function isDoneByCluster(
+  command: StorageCommand,
+  group: MovingGroup,
+  members: readonly PlacedService[],
+): boolean {
+  const disks = members.flatMap((member) => filesystemOf(member) ?? []);
+  const isManaged = (target: string | undefined) =>
+    disks.some(({ device, directory }) => target === device || isSamePath(target, directory));
+  switch (command.kind) {
+    case 'mount':
+      return isManaged(command.directory ?? command.device);
+    case 'unmount':
+      return isManaged(command.target);
+    case 'nfs-server':
+      return members.some(({ what }) => what.kind === 'nfs');
+    case 'export': {
+      const planned = members.flatMap(({ what }) => (what.kind === 'nfs' ? what.nfs.exports : []));
+      const isPlanned = ({ directory, clients }: (typeof command.exports)[number]) =>
+        planned.some((own) => own.clients === clients && isSamePath(own.directory, directory));
+      return planned.length > 0 && command.exports.every(isPlanned);
+    }
+    case 'drbd':
+      return group.following !== undefined;
+    case 'other':
+      return false;
+  }
+}

@@ -1,0 +1,90 @@
+# Checks that Pacemaker can take over the NFS server while it runs. These checks are read-only.
+hooks[more_needs]+=' check_nfs_server'
+
+check_nfs_server() {
+  local id active directory exports=()
+  local -A nfs
+  read_nfs_plan
+  if [[ -z ${nfs[server]} ]]; then return 0; fi
+  if [[ $changing == yes ]]; then
+    if ! on "${cluster[inside]%% *}" crm_resource --query-xml --resource "${nfs[server]}" >/dev/null 2>&1; then
+      warn "This plan adds the NFS server to a running cluster. First run systemctl disable nfs-server on every node," \
+        "and stop the server on the nodes without ${nfs[group]}."
+    fi
+    return 0
+  fi
+  active=$(find_nfs_holder)
+  # find_owners reports VIPs that are on no node or on several nodes.
+  if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
+  for id in $(list_nfs_members Filesystem); do
+    ask_each "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
+      "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
+    tell_answers
+  done
+  for id in ${nfs[exports]}; do
+    directory=${parameter_of["$id directory"]:-}
+    exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
+  done
+  ask_each "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
+  tell_answers
+}
+
+node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE
+  local options places
+  # Several nodes may mount a network or cluster file system.
+  if [[ $4 == @(nfs|nfs4|cifs|smb3|glusterfs|ceph|fuse.*|lustre|gfs2|ocfs2|tmpfs) ]]; then return 0; fi
+  places=$(findmnt --noheadings --output TARGET --source "$2" | xargs) || true
+  if [[ $this_node != "$1" && -n $places ]]; then
+    echo "problem $2 is mounted here ($places), and $1 is the active node. Two mounts destroy the data: unmount it."
+  elif [[ $this_node == "$1" && " $places " != *" ${3%/} "* ]]; then
+    echo "problem this is the active node, and $2 is not mounted at $3. Mount it, or correct kp2pcm.yaml."
+  elif [[ $2 == /dev/* && ! -e $2 ]]; then
+    echo "warn there is no $2. The NFS server can move to this node only if the device exists then."
+  fi
+  if options=$(findmnt --fstab --noheadings --output OPTIONS --mountpoint "$3") && [[ ,$options, != *,noauto,* ]]; then
+    echo "problem /etc/fstab mounts $3 at boot, also while another node has it. Add the option noauto to that line."
+  fi
+}
+
+node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
+  local state=$1 directory client options
+  local -A live=()
+  shift
+  if ! systemctl is-active --quiet nfs-server.service; then
+    echo "problem this is the active node, and nfs-server.service does not run. Start it first."
+    return 0
+  fi
+  if ! pgrep -x rpc.statd >/dev/null; then
+    echo "problem rpc.statd does not run, and the agent nfsserver needs it: systemctl start rpc-statd"
+  fi
+  # A line is `DIRECTORY CLIENT(OPTIONS)`.
+  while IFS=$' \t()' read -r directory client options; do
+    if [[ -n $directory ]]; then live["$directory ${client/#<world>/*}"]=,${options%)},; fi
+  done < <(exportfs -s)
+  while (($# > 0)); do
+    node_check_nfs_export "$1" "$2" "$3" "${live["$1 $2"]:-}"
+    live["$1 $2"]=
+    if [[ $state/ == "$1"/* ]]; then
+      echo "warn clients of $1 can change the server's state in $state. If possible, export a subdirectory of the disk."
+    fi
+    shift 3
+  done
+  for directory in "${!live[@]}"; do
+    if [[ -z ${live[$directory]} ]]; then continue; fi
+    echo "warn the export $directory is not in kp2pcm.yaml. It exists only on nodes whose /etc/exports has it."
+  done
+}
+
+node_check_nfs_export() { # DIRECTORY CLIENTS FSID ,LIVE-OPTIONS,
+  if [[ ! -d $1 ]]; then
+    echo "problem there is no directory $1 to export. Create it, or correct kp2pcm.yaml."
+  elif [[ -z $4 ]]; then
+    echo "warn $1 is not exported to $2 now. The cluster will export it."
+  elif [[ ! $4 =~ ,fsid=([^,]+), ]]; then
+    echo "warn $1 is exported without an fsid, and the agent exportfs needs one. The cutover sets fsid=$3. Clients" \
+      "that have the export mounted may have to mount it again."
+  elif [[ ${BASH_REMATCH[1]/#root/0} != "$3" ]]; then
+    echo "problem $1 is exported with fsid=${BASH_REMATCH[1]}, and the plan has fsid=$3. Clients would get stale file" \
+      "handles. Write fsid: ${BASH_REMATCH[1]/#root/0} for this export in kp2pcm.yaml, and translate again."
+  fi
+}

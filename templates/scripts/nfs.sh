@@ -1,0 +1,61 @@
+# The kernel's NFS server: what all scripts need. A plan has at most one server that moves.
+
+# Fills the caller's table `nfs`, which the functions below read. It has the ids of the `server`, its `group`, its
+# `notifier` and its `exports` (words), and the server's `state` directory.
+read_nfs_plan() {
+  local id
+  nfs=([server]='' [group]='' [state]='' [notifier]='' [exports]='')
+  for id in "${planned_ids[@]}"; do
+    if [[ ${plan["agent $id"]:-} == ocf:heartbeat:nfsserver && -n ${plan["group $id"]:-} ]]; then
+      nfs[server]=$id
+      nfs[group]=${plan["group $id"]}
+      nfs[state]=${parameter_of["$id nfs_shared_infodir"]:-}
+    fi
+  done
+  nfs[notifier]=$(list_nfs_members nfsnotify)
+  nfs[exports]=$(list_nfs_members exportfs)
+}
+
+# Prints the members of the server's group that have this agent.
+list_nfs_members() { # AGENT
+  local id
+  for id in "${planned_ids[@]}"; do
+    if [[ ${plan["group $id"]:-none} != "${nfs[group]}" ]]; then continue; fi
+    if [[ ${plan["agent $id"]:-} == "ocf:heartbeat:$1" ]]; then echo "$id"; fi
+  done
+}
+
+# Prints the reachable nodes on which the group may run.
+list_nfs_nodes() {
+  local node
+  for node in "${reachable_nodes[@]}"; do
+    if [[ -z ${plan["avoids ${nfs[group]} $node"]:-} ]]; then printf '%s ' "$node"; fi
+  done
+}
+
+# Prints the nodes that hold the VIPs of the server.
+find_nfs_holder() {
+  local vips=${plan["members ${nfs[group]}"]:-none}
+  echo "${holders[${vips%% *}]:-}"
+}
+
+# The agent mounts the shared state directory at /var/lib/nfs when it starts the server.
+node_uses_shared_nfs_state() { # DIRECTORY
+  [[ /var/lib/nfs -ef $1 ]]
+}
+
+hooks[more_checks]+=' check_nfs_state'
+
+check_nfs_state() {
+  local active
+  local -A nfs
+  read_nfs_plan
+  active=${pacemaker["runs ${nfs[server]}"]:-}
+  if [[ -z ${nfs[state]} ]] || ! is_reachable "${active:-no node}"; then return 0; fi
+  if on "$active" node_uses_shared_nfs_state "${nfs[state]}"; then
+    ok "the NFS server keeps the state of its clients on the shared disk"
+  else
+    say "note    the NFS server on $active still has its local state, so clients lose their locks at its next move or" \
+      "restart. To choose that time (MIGRATION.md states the pause): pcs resource restart ${nfs[server]}"
+  fi
+}

@@ -1,0 +1,173 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { refuseForPlainScripts } from '../../src/emit/plain/refusals.ts';
+import { parseExports } from '../../src/keepalived/services/storage-files.ts';
+import { contentsOf } from '../../src/plan/contents.ts';
+import { initCompanion, translate } from '../../src/translate.ts';
+import type { TranslateInput } from '../../src/translation.ts';
+import { cases, translationInput } from '../fixtures.ts';
+import { codesOf, memoryTree } from '../memory-tree.ts';
+import { vrrpInstance } from '../vrrp-instance.ts';
+import { companionOf } from './companion-of.ts';
+
+/** A pair with these lines in its instance. The copy of each node has these files. */
+function pairWith(lines: readonly string[], files: Readonly<Record<string, string>> = {}): TranslateInput {
+  const check = 'vrrp_script chk {\nscript "systemctl is-active nfs-server"\ninterval 2\n}\n';
+  const own = { ...files, '/etc/keepalived/keepalived.conf': check + vrrpInstance({ id: 50, lines }) };
+  const names = ['lb1', 'lb2'];
+  const all = names.flatMap((name) => Object.entries(own).map(([path, text]) => [name + path, text]));
+  const nodeOf = (name: string) => ({ name, path: `${name}/etc/keepalived/keepalived.conf`, named: true });
+  return {
+    nodes: names.map((name) => ({ ...nodeOf(name), absoluteIncludes: 'own-tree' })),
+    files: memoryTree(Object.fromEntries(all)),
+    options: {},
+  };
+}
+
+const tracked = 'track_script {\nchk\n}';
+const mounting = ['notify_master "/bin/mount /dev/sdb1 /data"', 'notify_backup "/bin/umount /data"'];
+const fencing = 'fencing: { devices: { vm: { kind: xvm, nodes: [lb1, lb2] } } }\n';
+const service = `services:
+  nfs:
+    follows: VI_50
+    nfs:
+      filesystem: { device: /dev/sdb1, directory: /data, type: ext4 }
+      exports: [{ directory: /data/share, clients: "*" }]
+`;
+
+const translateWith = (input: TranslateInput, settings: string) =>
+  translate({ ...input, options: { companion: companionOf(settings) } });
+const storageCodes = (input: TranslateInput, settings = '') =>
+  codesOf(translateWith(input, settings)).filter((code) => code.startsWith('KP50'));
+const takeProposals = (input: TranslateInput) => (initCompanion(input).text ?? '').replace(/^# /gm, '');
+
+const stateScript = `#!/bin/bash
+DISK=/dev/drbd0
+case $3 in
+  MASTER)
+    drbdadm primary r0
+    mount -t xfs -o noatime $DISK /srv/nfs >/dev/null 2>&1
+    systemctl start nfs-kernel-server
+    ;;
+  *)
+    logger "leaving"
+    systemctl stop nfs-kernel-server
+    umount -f /srv/nfs
+    drbdadm secondary r0
+    ;;
+esac
+`;
+
+describe('the translation', () => {
+  it('names an NFS server, and warns of a mount without fencing', () => {
+    expect(storageCodes(pairWith([tracked, ...mounting]))).toEqual(['KP500', 'KP501']);
+  });
+
+  it('warns of a mount in a notify script with fencing too', () => {
+    expect(storageCodes(pairWith(mounting), fencing)).toEqual(['KP502']);
+  });
+
+  it.each(['files:/export /mnt', '-t cifs //files/share /mnt', '--bind /a /b', '-o remount,rw /data'])(
+    'does not take mount %s for a shared disk',
+    (words) => expect(storageCodes(pairWith([`notify_master "/bin/mount ${words}"`]))).toEqual([]),
+  );
+
+  it('gives the usual group with the usual intervals, and no agent of kp2pcm', () => {
+    const { plan, diagnostics } = translateWith(pairWith([tracked, ...mounting]), fencing + service);
+    if (!plan) throw new Error('no plan');
+    const { primitive, primitives } = contentsOf(plan);
+    const members = plan.resources.flatMap((resource) => (resource.kind === 'group' ? resource.members : []));
+    const described = members.map((id) => {
+      const monitor = primitive(id)?.operations.find(({ name }) => name === 'monitor');
+      return `${primitive(id)?.agent.replace('ocf:heartbeat:', '')} ${monitor?.options['interval']}`;
+    });
+    expect(described).toEqual([
+      'Filesystem 20s',
+      'nfsserver 10s',
+      'exportfs 10s',
+      'IPaddr2 10s',
+      'nfsnotify 30s',
+    ]);
+    expect(refuseForPlainScripts(plan)).toMatchObject([{ summary: '--plain cannot migrate an NFS server' }]);
+    expect(primitives.filter(({ agent }) => agent.includes('kp2pcm'))).toEqual([]);
+    expect(primitive('nfs-server')?.attributes['nfs_server_scope']).toBe('nfs-192.0.2.50');
+    expect(plan.files.map(({ path }) => path)).toEqual(['/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf']);
+    expect(diagnostics.find(({ code }) => code === 'KP354')?.detail).toContain('the VIPs are down too');
+    expect(codesOf({ diagnostics }).filter((code) => /^KP(?:355|381|50.)$/.test(code))).toEqual(['KP503']);
+  });
+
+  it.each([
+    ['another command', 'mount /data\nsystemctl start smbd\n'],
+    ['another disk', 'mount /data\nmount /dev/sdc1 /other\n'],
+    ['another export', 'mount /data\nexportfs 10.0.0.1:/data/private\n'],
+    ['a command on another node', 'ssh peer umount /data\nmount /data\n'],
+    ['a write to a file', 'mount /data\necho 1 >/run/master\n'],
+    ['DRBD, which the instance does not follow', 'drbdadm primary r0\nmount /data\n'],
+    ['an unknown content', undefined],
+  ])('still runs a notify script with %s', (_, text) => {
+    const input = pairWith(['notify_master /opt/up.sh'], text === undefined ? {} : { '/opt/up.sh': text });
+    const { plan } = translateWith(input, fencing + service);
+    expect(plan?.resources.map(({ id }) => id)).toContain('notify-VI_50');
+    expect(plan?.manualSteps.map(({ title }) => title)).toContain(
+      'Remove nfs from the notify scripts of VI_50',
+    );
+  });
+});
+
+describe('kp2pcm init', () => {
+  it('proposes the services of the example in docs/nfs.md', () => {
+    const fixture = cases.find(({ name }) => name === 'companion/nfs-three-nodes');
+    if (!fixture) throw new Error('no fixture');
+    const input = translationInput(fixture);
+    const settings = readFileSync(`${fixture.folder}/kp2pcm.yaml`, 'utf8');
+    const servicesIn = (text: string) =>
+      companionOf(text).services.map(({ what }) =>
+        JSON.stringify(what, (key, value) => (key === 'at' ? undefined : value)),
+      );
+    expect(servicesIn(takeProposals(input))).toEqual(servicesIn(settings));
+    expect(readFileSync(new URL('../../docs/nfs.md', import.meta.url), 'utf8')).toContain(settings);
+  });
+
+  it('marks the values that only the commands cannot give as examples', () => {
+    const text = initCompanion(pairWith([tracked, ...mounting])).text ?? '';
+    expect(text).toContain('These values are examples: type.');
+    expect(text).toContain('The export is an example');
+    expect(companionOf(text.replace(/^# /gm, '')).services).toMatchObject([
+      { what: { nfs: { filesystem: { device: '/dev/sdb1', directory: '/data' } } } },
+    ]);
+  });
+
+  it('reads a script file with DRBD, and its proposal replaces that script', () => {
+    const exports = '/srv/nfs/a 10.0.0.0/8(rw) backup(ro)\n/srv/nfs/b *(ro,fsid=1)\n';
+    const input = pairWith(['notify /opt/state.sh'], {
+      '/opt/state.sh': stateScript,
+      '/etc/exports': exports,
+    });
+    const proposals = takeProposals(input);
+    expect(companionOf(proposals)).toMatchObject({
+      instances: [{ follows: { value: 'drbd-r0-clone' } }],
+      services: [
+        {
+          what: {
+            nfs: {
+              filesystem: { device: '/dev/drbd0', directory: '/srv/nfs', type: 'xfs', options: 'noatime' },
+              exports: ['2', '2', '1'].map((value) => ({ fsid: { value } })),
+            },
+          },
+        },
+      ],
+    });
+    expect(storageCodes(input, proposals)).toEqual(['KP503']);
+    expect(translateWith(input, proposals).plan?.resources.map(({ id }) => id)).not.toContain('notify-VI_50');
+  });
+});
+
+it('reads the forms of exports(5)', () => {
+  const text = '# old\n"/a b" -sync one(rw) \\\n  two # note\n/c\\040d (ro)\n/e\n';
+  expect(parseExports(text)).toEqual([
+    { directory: '/a b', clients: 'one', options: 'sync,rw' },
+    { directory: '/a b', clients: 'two', options: 'sync' },
+    { directory: '/c d', clients: '*', options: 'ro' },
+    { directory: '/e', clients: '*', options: '' },
+  ]);
+});

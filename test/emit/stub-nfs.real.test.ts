@@ -1,0 +1,167 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { planOf } from '../docs/fixture-plans.ts';
+import { requireTool } from '../require-tool.ts';
+import { StubWorld } from './stub-world.ts';
+
+const plan = planOf('companion/nfs-three-nodes');
+const liveExport = '/data/share  192.0.2.0/24(sync,wdelay,hide,fsid=1,sec=sys,rw)\n';
+
+/** Answers for the programs around NFS. `disk` has a line `NODE DIRECTORY` for each mount of the shared disk. */
+const standIns = `
+findmnt() {
+  if [[ $1 == --fstab ]]; then grep -s . "$STUB_WORLD/fstab-options"; return; fi
+  grep "^$STUB_NODE " "$STUB_WORLD/disk" | cut -d' ' -f2 | grep .
+}
+exportfs() { answer exports; }
+pgrep() { [[ $* == *rpc.statd ]] && grep . "$STUB_WORLD/statd"; }
+systemctl() { [[ $1 != is-active || ! -e $STUB_WORLD/server-stopped ]] && stand_in systemctl "$@"; }`;
+
+let world: StubWorld;
+
+beforeEach(() => {
+  world = new StubWorld(plan);
+  // The files of the nodes are in the world.
+  for (const script of ['migrate.sh', 'rollback.sh', 'check.sh']) {
+    world.edit(script, /(?<=[ >])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
+    world.edit(
+      script,
+      /(?<=node_(?:disable|restore)_nfs_server\(\) \{).*/g,
+      ' set -- "${@:1:$#-1}" "${*: -1}-$this_node"',
+    );
+    world.edit(script, /=\/data\b/g, `=${world.folder}/data`);
+    world.edit(script, /\/run\/resource-agents(?=\})/g, '$STUB_WORLD/states');
+  }
+  for (const node of ['node1', 'node2', 'node3']) {
+    world.lay(`${node}/etc/hosts`, '127.0.0.1 localhost');
+    world.lay(`${node}/var/lib/nfs/sm/client`, '');
+  }
+  mkdirSync(join(world.folder, 'data/share'), { recursive: true });
+  world.lay('disk', `node1 ${world.folder}/data\n`);
+  world.lay('mounts', `node1 ${world.folder}/data\n`);
+  world.lay('exports', world.folder + liveExport);
+  world.lay('statd', '4242\n');
+});
+afterEach(() => world.remove());
+
+/** Runs functions of a script while node1 is the active node. */
+function callIn(script: string, commands: string) {
+  const state = `collect_node_functions; find_this_node; find_reachable_nodes; look; changing=no
+    pacemaker+=(['runs nfs-fs']=node1 ['runs nfs-server']=node1)`;
+  return world.call(script, `${standIns}\n${state}\n${commands}`);
+}
+
+const listUnitChanges = () =>
+  world
+    .changes()
+    .filter((call) => call.includes('nfs-server'))
+    .sort();
+
+describe('the preflight for an NFS server', () => {
+  function runPreflight() {
+    const { output, status } = callIn('migrate.sh', 'check_nfs_server; exit "$problems"');
+    // No test machine has the device.
+    return { status, output: output.replace(/^.* there is no \/dev\/sdb1\..*\n/gm, '') };
+  }
+
+  it('accepts a server that runs as planned, and changes nothing', () => {
+    world.lay('fstab-options', 'noatime,noauto\n');
+    expect(runPreflight()).toEqual({ output: '', status: 0 });
+    expect(world.changes()).toEqual([]);
+  });
+
+  it.each([
+    ['disk', 'node1 WORLD/data\nnode3 /mnt\n', 'node3: /dev/sdb1 is mounted here (/mnt)', 1],
+    ['disk', '', 'node1: this is the active node, and /dev/sdb1 is not mounted', 1],
+    ['fstab-options', 'defaults\n', 'Add the option noauto', 3],
+    ['server-stopped', '', 'nfs-server.service does not run', 1],
+    ['statd', '', 'rpc.statd does not run', 1],
+    ['exports', `WORLD${liveExport.replace('fsid=1', 'fsid=7')}`, 'Write fsid: 7 for this export', 1],
+    ['exports', `WORLD${liveExport.replace('fsid=1,', '')}`, 'is exported without an fsid', 0],
+    ['exports', `WORLD${liveExport}/srv  <world>(ro)\n`, 'the export /srv * is not in kp2pcm.yaml', 0],
+    ['exports', '', 'is not exported to 192.0.2.0/24 now', 0],
+  ])('reports %s with %j', (file, text, message, problems) => {
+    world.lay(file, text.replace('WORLD', world.folder));
+    expect(runPreflight()).toEqual({ output: expect.stringContaining(message), status: problems });
+  });
+});
+
+describe('the cutover of an NFS server', () => {
+  const takeOver = () => callIn('migrate.sh', 'find_owners; take_over_nfs_server; complete_nfs_nodes');
+  const giveBack = () => callIn('rollback.sh', 'give_back_nfs_server; report_shared_nfs_state');
+  const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
+
+  it('stops the other servers, never the active one, and prepares the notification of clients', () => {
+    expect(takeOver().status).toBe(0);
+    expect(world.calls('systemctl').filter(({ words }) => words.includes('disable'))).toHaveLength(3);
+    expect(listUnitChanges()).toEqual(
+      ['node2', 'node3'].map((node) => `${node}: systemctl stop nfs-server.service`),
+    );
+    expect(readlinkSync(join(world.folder, 'data/nfsinfo/statd'))).toBe('.');
+    expect(world.read('node2/etc/hosts')).toMatch(
+      /^127.0.0.1 localhost\n192\.0\.2\.200 nfs-192-0-2-200 #.*\n$/,
+    );
+  });
+
+  it('is undone by rollback.sh, even if it has run twice', () => {
+    takeOver();
+    world.layUnit('inactive', 'disabled');
+    expect(takeOver().status).toBe(0);
+    world.lay('calls', '');
+    expect(giveBack()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(listUnitChanges()).toEqual(
+      ['node1', 'node2', 'node3'].map((node) => `${node}: systemctl start nfs-server.service`),
+    );
+    expect(world.calls('systemctl').filter(({ words }) => words.includes('enable'))).toHaveLength(3);
+    expect(world.read('node2/etc/hosts')).toBe('127.0.0.1 localhost\n');
+  });
+
+  it('is followed by a note until the server uses the shared state, and then by a warning of rollback.sh', () => {
+    expect(callIn('check.sh', 'check_nfs_state').output).toContain('pcs resource restart nfs-server');
+    symlinkSync('../node1/var/lib/nfs', join(world.folder, 'data/nfsinfo'));
+    expect(callIn('check.sh', 'check_nfs_state').output).toMatch(/^ok /);
+    expect(giveBack().output).toMatch(/!! node1: .* is still mounted from the shared disk/);
+  });
+
+  it.each([
+    ['name="nfs_server_scope"', true],
+    ['name="nfs_ip"', false],
+  ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
+    world.lay('ocf/resource.d/heartbeat/nfsserver', metadata);
+    const commands = 'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_command; complete_nfs_nodes';
+    const { output } = callIn('migrate.sh', commands);
+    expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
+    expect(world.read(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(hasParameter ? undefined : true);
+  });
+
+  it.skipIf(!requireTool('crm_resource'))('lets the real agent nfsnotify find itself started', () => {
+    const program = join(world.folder, 'rpc.statd');
+    copyFileSync('/bin/sleep', program);
+    const statd = spawn('bash', ['-c', 'exec "$0" 600', program]);
+    const env = {
+      PATH: process.env['PATH'],
+      OCF_ROOT: '/usr/lib/ocf',
+      OCF_RESOURCE_INSTANCE: 'nfs-notify',
+      HA_RSCTMP: join(world.folder, 'states'),
+    };
+    const monitor = () =>
+      spawnSync('/usr/lib/ocf/resource.d/heartbeat/nfsnotify', ['monitor'], { env }).status;
+    try {
+      world.lay('statd', `${statd.pid}\n`);
+      expect(monitor()).toBe(7);
+      takeOver();
+      expect(monitor()).toBe(0);
+    } finally {
+      statd.kill();
+    }
+  });
+});
+
+it('check.sh finds the disk at another directory of another node', () => {
+  const checkMounts = () => callIn('check.sh', 'check_mounts; exit "$problems"');
+  expect(checkMounts().status).toBe(0);
+  world.lay('disk', 'node2 /var/lib/nfs\n');
+  expect(checkMounts()).toEqual({ status: 1, output: expect.stringContaining('is mounted on node2, where') });
+});
