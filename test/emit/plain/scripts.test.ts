@@ -81,6 +81,21 @@ describe('the plain scripts of every fixture', () => {
   });
 });
 
+describe('step 5 of the plain migrate.sh', () => {
+  const [, pattern = ''] = /^! grep -E '(.*)' trial\.txt /m.exec(textOf(pair, 'migrate.sh')) ?? [];
+
+  it.each([
+    ['  * Move       vip-192.0.2.1     ( lb2 -> lb1 )', true],
+    ['  * Stop       vip-192.0.2.1     ( lb1 )  due to node availability', true],
+    ['  * Restart    vip-192.0.2.1     ( lb1 )  due to required web start', true],
+    ['  * Start      vip-192.0.2.1     ( lb1 )', true],
+    ['  * Start      notify-VI_1:0     ( lb1 )', false],
+    ['      * Stopped: [ lb1 lb2 lb3 ]', false],
+  ])('at the line "%s" of crm_simulate, stops: %s', (line, stops) => {
+    expect(new RegExp(pattern).test(line)).toBe(stops);
+  });
+});
+
 describe('--plain', () => {
   it('changes nothing in the plan but the key plain', () => {
     const { plain: isPlain, ...rest } = pair;
