@@ -121,7 +121,7 @@ describe('kp2pcm diff --recursive', () => {
     expect(text).toMatch(
       /in forgotten\/out\n\n- The output directory is out of date: the configuration[\s\S]*now active on b/,
     );
-    expect(text).not.toMatch(/same\/out|No difference/);
+    expect(text).not.toMatch(/same\/out|No difference|Script code|Another version/);
     const json = JSON.parse((await kp2pcm(['diff', '-r', '--format', 'json', 'old', 'new'])).stdout);
     expect(json.unchanged).toEqual(['same/out']);
   });
