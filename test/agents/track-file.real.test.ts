@@ -6,6 +6,7 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
@@ -136,6 +137,8 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     write('5\n');
     stage.start('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('5\n');
+    // A file from before the boot.
+    utimesSync(file, 1, 1);
     stage.start('a', { file, init: '0', overwrite: 'true' });
     expect(readFileSync(file, 'utf8')).toBe('0\n');
     rmSync(file);
@@ -144,6 +147,14 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
       status: 0,
       log: expect.stringContaining('not a plain file'),
     });
+  });
+
+  it('keeps what the application has written since the boot, at the cutover and at a restart', () => {
+    const parameters = { file, weight: '0', init: '1', overwrite: 'true' };
+    write('0\n');
+    stage.start('a', parameters);
+    stage.start('a', parameters);
+    expect([readFileSync(file, 'utf8'), stage.attributes('kp_a')]).toEqual(['0\n', ['0', '0']]);
   });
 
   it('follows no link when it writes', () => {

@@ -118,7 +118,7 @@ const files: CheckKind<TrackedFile> = {
     lines: {
       file: `The file that ${id} reads.`,
       weight: `${id} multiplies the value with it, unless the track_file entry has its own weight.`,
-      init_file: `${id} writes the value when it starts, as Keepalived did.`,
+      init_file: `${id} writes the value when it starts and the file is missing. With overwrite it also replaces a file from before the last boot.`,
     },
   }),
 };

@@ -113,11 +113,23 @@ score_of_number() { # NUMBER
 write_first_number() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
+  # Keepalived overwrote the file when it started. This agent also starts at the cutover and after changes, and must then keep
+  # what the application has written.
+  if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
     say "not a plain file, so nothing is written: $1"
   elif ! new=$(mktemp "$1.XXXXXX" 2>/dev/null) || ! printf '%s\n' "$init" >"$new" || ! mv -fT -- "$new" "$1"; then
     say "could not write the first number into $1"
   fi
+}
+
+# The clock may have been set since the boot. The kernel gives the time of the boot by today's clock, and a directory that
+# systemd creates first gives it by the clock of that moment.
+is_older_than_boot() { # FILE
+  written_at=$(stat -L -c %Y -- "$1") || return 1
+  for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
+    if [ "$written_at" -ge "$booted_at" ]; then return 1; fi
+  done
 }
 
 # `memory` is the last number of processes. The first process of all was not forked by one that counts.
