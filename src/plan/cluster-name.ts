@@ -3,9 +3,11 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 /** `pcs cluster setup` refuses longer names. */
 const longestName = 32;
 
-/** `lb1-lb2`: the host names without their domain, sorted. If that is too long, `lb1-cluster`. */
+/** `lb1-lb2`: the host names without their domain, sorted. An IP address stays whole. If that is too long, `lb1-cluster`. */
 export function nameAfterNodes(nodes: readonly { readonly name: string }[]): string {
-  const hosts = nodes.map(({ name }) => name.replace(/\..*/, '')).sort(compareText);
+  const hosts = nodes
+    .map(({ name }) => (/^[\d.]+$/.test(name) ? name.replaceAll('.', '-') : name.replace(/\..*/, '')))
+    .sort(compareText);
   const joined = [...new Set(hosts)].join('-');
   const suffix = '-cluster';
   return joined.length <= longestName

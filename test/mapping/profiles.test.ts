@@ -150,6 +150,7 @@ describe('the token', () => {
 
 describe('the name of the cluster', () => {
   it.each([
+    [['10.0.0.1', '10.0.0.2'], '10-0-0-1-10-0-0-2'],
     [['lb2.example.org', 'lb1.example.org'], 'lb1-lb2'],
     [
       ['frankfurt-production-balancer-1', 'frankfurt-production-balancer-2'],
