@@ -11,7 +11,7 @@ export interface Script {
 
 const lineWidth = 119;
 
-export const lastLines = '\ncollect_node_functions\nmain "$@"\n';
+export const lastLines = 'collect_node_functions\nmain "$@"\n';
 
 /** Puts a heading above a text. templates/scripts/write-scripts.sh finds the parts by these headings. */
 export function formatSection(title: string, text: string): string {

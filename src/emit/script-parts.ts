@@ -101,6 +101,11 @@ const parts: readonly Part[] = [
   { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
   { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
+  {
+    name: 'banned-nodes',
+    in: checking,
+    when: ({ constraints }) => constraints.some(({ kind }) => kind === 'avoids'),
+  },
   { name: 'secrets', in: ['migrate.sh'], when: ({ secrets: some }) => some.length > 0 },
   { name: 'services', in: changing, when: usesAgent(/^systemd:|:(?:Filesystem|nginx|nfsserver)$/) },
   { name: 'nfs', in: running, when: hasNfsServer },

@@ -4,16 +4,12 @@ hooks[more_checks]+=' check_failover check_node_health'
 # Asks Pacemaker's scheduler what it does if an active node fails. Its answer covers standby, bans, fail counts, failing
 # checks, unmanaged resources and missing fencing.
 check_failover() {
-  local node group candidate candidates resource actions target
+  local node group resource actions target
   for node in "${nodes[@]}"; do
     actions=
     for group in "${moving_groups[@]}"; do
       if [[ ${holders[${plan["members $group"]%% *}]:-} != "$node" ]]; then continue; fi
-      candidates=0
-      for candidate in "${nodes[@]}"; do
-        if [[ -z ${plan["avoids $group $candidate"]:-} ]]; then candidates=$((candidates + 1)); fi
-      done
-      if ((candidates < 2)); then say "note    the plan lets $group run only on $node" && continue; fi
+      if declare -F note_only_node >/dev/null && note_only_node "$group" "$node"; then continue; fi
       actions=${actions:-$(crm_simulate --simulate --live-check --node-fail "$node" 2>&1 || true)}
       for resource in ${pacemaker["parts $group"]:-$group}; do
         # A line is `* Move RESOURCE ( lb1 -> lb2 )` or `* Start RESOURCE ( lb2 )`.

@@ -5,6 +5,7 @@ import allowMigrate from './allow-migrate.sh?raw';
 import assumedNames from './assumed-names.sh?raw';
 import backup from './backup.sh?raw';
 import balancers from './balancers.sh?raw';
+import bannedNodes from './banned-nodes.sh?raw';
 import change from './change.sh?raw';
 import check from './check.sh?raw';
 import checklist from './checklist.sh?raw';
@@ -66,6 +67,7 @@ export const scriptParts = {
   'assumed-names': assumedNames,
   backup,
   balancers,
+  'banned-nodes': bannedNodes,
   change,
   check,
   checklist,

@@ -27,6 +27,7 @@ it('each further address adds three lines to it at most', () => {
 });
 
 it.each([
+  ['a node that tracks a second link', '192.0.2.50/24', ['track_interface {', 'eth1', '}']],
   ['a MASTER', '192.0.2.50/24', ['state MASTER']],
   ['a MASTER', '2001:db8::50/64', ['state MASTER']],
   [

@@ -146,3 +146,11 @@ describe('check.sh and the watcher of the fast profile', () => {
     expect(status).toBe(expected);
   });
 });
+
+it('check.sh expects no failover of a group that the plan bans from all other nodes', () => {
+  const [{ origin }] = pair.constraints as [Plan['constraints'][number]];
+  const ban = { kind: 'avoids', id: 'ban', resource: 'VI_1', node: 'lb2', origin } as const;
+  const banned = { ...pair, constraints: [...pair.constraints, ban] };
+  expect(checkBriefly({ failover: '\n' }).output).toContain('no failover');
+  expect(checkBriefly({ failover: '\n' }, banned).output).toMatch(/^OK/);
+});

@@ -1,0 +1,8 @@
+# True if the plan bans a group from all nodes but one. No failover is expected of such a group.
+note_only_node() { # GROUP ACTIVE-NODE
+  local candidate candidates=0
+  for candidate in "${nodes[@]}"; do
+    if [[ -z ${plan["avoids $1 $candidate"]:-} ]]; then candidates=$((candidates + 1)); fi
+  done
+  ((candidates < 2)) && say "note    the plan lets $1 run only on $2"
+}
