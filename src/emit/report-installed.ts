@@ -33,7 +33,10 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
     'runs notify scripts and writes to FIFOs',
     'Let Pacemaker run the services that the scripts start (`services` in kp2pcm.yaml), use `pcs alert` for messages, and remove the `notify` lines.',
   ],
-  'notify-fifo': ['creates a FIFO and starts its reader', 'Remove the FIFO, and use `pcs alert` instead.'],
+  'notify-fifo': [
+    'creates a FIFO, and starts its reader if the configuration names one',
+    'Remove the FIFO, and use `pcs alert` instead.',
+  ],
   'no-accept': [
     'drops packets to the VIPs',
     'Write `accept` in the instance, and drop the packets in the firewall of every node.',
