@@ -3,11 +3,9 @@ import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 
 /** The profile of the new plan: an option decides first, then the earlier plan. Everything else is standard. */
-export function chooseProfile(options: TranslateOptions): AgentProfile {
-  const { agents, addresses, earlierPlan, former, plain } = options;
+export function chooseProfile({ agents, addresses, earlierPlan, former }: TranslateOptions): AgentProfile {
   if (agents) return agents;
   if (addresses && needsFastProfile(addresses)) return 'fast';
-  if (plain) return 'standard';
   if (earlierPlan) return profileOf(earlierPlan);
   return [...(former?.values() ?? [])].some(needsFastProfile) ? 'fast' : 'standard';
 }

@@ -55,9 +55,10 @@ describe('--plain', () => {
     expect((await kp2pcm(['--plain', '--agents', 'fast', ...files])).exitCode).toBe(2);
   });
 
-  it('brings a directory of the fast profile to the standard profile', async () => {
+  it('changes the profile of a fast directory only together with --agents standard', async () => {
     await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
-    await kp2pcm(['--plain', '-o', 'out', ...files]);
+    expect((await kp2pcm(['--plain', '-o', 'out', ...files])).exitCode).toBe(3);
+    await kp2pcm(['--plain', '--agents', 'standard', '-o', 'out', ...files]);
     expect(JSON.parse(readFileSync(path('out', 'plan.json'), 'utf8'))).toMatchObject({
       agents: 'standard',
       plain: true,

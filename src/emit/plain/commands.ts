@@ -1,4 +1,6 @@
-import type { Plan } from '../../plan/plan.ts';
+import { nameAfterNodes } from '../../plan/cluster-name.ts';
+import { contentsOf } from '../../plan/contents.ts';
+import type { Place, Plan } from '../../plan/plan.ts';
 import { visibleLine } from '../../shell/quote-text.ts';
 import type { PcsDialect } from '../../translation.ts';
 import { argvOf, type CommandWord, quoteWord, type ScriptCommand } from '../command-words.ts';
@@ -12,30 +14,51 @@ const lineWidth = 120;
 /** The plan's commands as the plain migrate.sh runs them, each below a comment with its reason and its origin. */
 export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   const commands = layOutCommands(plan, pcs);
+  // The real node names are known only when the script runs.
+  const namesCluster =
+    plan.nodes.some(({ variable }) => variable) && plan.cluster.name === nameAfterNodes(plan.nodes);
   const viewOfStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
     commands
       .filter((command) => command.step === step)
-      .map((command) => ({
-        comments: wrapText(explainCommand(command), lineWidth - '# '.length),
+      .map((command, index, all) => ({
+        comments: wrapText(
+          explainCommand(command, findPlaces(plan, command, all[index + 1])),
+          lineWidth - '# '.length,
+        ),
         lines: wrapWords(adapt(insertSecretVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: viewOfStep('cluster', adaptClusterCommand),
+    clusterCommands: viewOfStep('cluster', (words) => adaptClusterCommand(words, namesCluster)),
+    namesCluster,
     planCommands: viewOfStep('configure', applyToFile),
   };
 }
 
-function explainCommand({ words, why, from }: ScriptCommand): string {
+/** The lines that a command comes from. A link monitor has those of its rule, and a rule without any those of its group. */
+function findPlaces(
+  plan: Plan,
+  { words, from }: ScriptCommand,
+  next: ScriptCommand | undefined,
+): readonly Place[] {
+  if (from.length > 0) return from;
+  const [, noun, verb, resource = ''] = argvOf(words);
+  if (noun === 'resource' && verb === 'create') return next?.from ?? [];
+  return verb === 'location' ? (contentsOf(plan).byId.get(resource)?.origin.from ?? []) : [];
+}
+
+function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): string {
   // This command has the origin of its group, whose reason already stands above the command before it.
   const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'when the group stays on a node, and when failures move it' : why;
   return visibleLine(from.length > 0 ? `${reason} (${placesInWords(from)})` : reason);
 }
 
-/** Name and token are written out, because the plain script has no variables for them. The cluster also starts. */
-function adaptClusterCommand(words: CommandWord[]): CommandWord[] {
-  const isNodeName = (word: CommandWord) => typeof word !== 'string' && word.variable.startsWith('NODE');
-  const written = words.flatMap((word) => (isNodeName(word) ? [word] : argvOf([word])));
+/** Writes out the values for which the plain script has no variable, such as the token. The cluster also starts. */
+function adaptClusterCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
+  const isKept = (word: CommandWord) =>
+    typeof word !== 'string' &&
+    (word.variable === 'CLUSTER_NAME' ? namesCluster : word.variable.startsWith('NODE'));
+  const written = words.flatMap((word) => (isKept(word) ? [word] : argvOf([word])));
   return words[2] === 'setup' ? [...written, '--start', '--wait=120'] : written;
 }
 

@@ -8,7 +8,7 @@ import type { Origin, Plan } from '../../plan/plan.ts';
 interface Obstacle {
   readonly what: string;
   readonly reason: string;
-  readonly origin: Origin | undefined;
+  readonly origin: Pick<Origin, 'from'> | undefined;
 }
 
 /** One error for each kind of thing in the plan that the plain scripts cannot migrate safely. */
@@ -17,11 +17,14 @@ export function refuseForPlainScripts(plan: Plan): Diagnostic[] {
     return [
       refuse({
         what: 'a plan of the fast profile',
-        reason: 'The agents of that profile include a resident process, which is written in Python.',
+        reason:
+          'The agents of that profile include a resident process, which is written in Python. An output directory keeps its profile unless you give --agents standard.',
         origin: undefined,
       }),
     ];
-  const obstacles = [...findAddressObstacles(plan), ...findServiceObstacles(plan)];
+  const obstacles = [findAddressObstacles, findServiceObstacles, findSettingObstacles].flatMap((find) =>
+    find(plan),
+  );
   // Each of those may also need an agent with Python, which would be the same refusal in other words.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => refuse(first));
@@ -87,6 +90,37 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
         origin,
       })),
   ];
+}
+
+/** Directives of global_defs that the steps of the plain scripts do not allow for, each with the reason. */
+const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
+  [
+    /^global_defs\/(\w*process_names?)\b/,
+    'The plain migrate.sh finds the processes of Keepalived by their usual name.',
+  ],
+  [
+    /^global_defs\/(vrrp_startup_delay)\b/,
+    'The plain rollback.sh expects Keepalived to elect a MASTER at once.',
+  ],
+];
+
+function findSettingObstacles(plan: Plan): Obstacle[] {
+  const settings = plan.fates.flatMap((fate) =>
+    refusedSettings.flatMap(([path, reason]) => {
+      const [, keyword] = path.exec(fate.path) ?? [];
+      return keyword && fate.fate !== 'ignored' ? [{ what: keyword, reason, origin: { from: [fate] } }] : [];
+    }),
+  );
+  const overwrittenFiles = contentsOf(plan)
+    .primitives.filter(
+      ({ agent, attributes }) => agent === 'ocf:kp2pcm:track-file' && attributes['overwrite'],
+    )
+    .map(({ origin }) => ({
+      what: 'a tracked file with init_file overwrite',
+      reason: 'Its agent would start beside Keepalived, and overwrite the value on which the VIPs depend.',
+      origin,
+    }));
+  return [...settings, ...overwrittenFiles];
 }
 
 function findPythonAgents(plan: Plan): Obstacle[] {

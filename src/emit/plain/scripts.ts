@@ -69,6 +69,7 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     vipLines: wrapWords([...vips], 'vips=('.length),
     electionS: `${electionSeconds(plan)}`,
     programLines: wrapWords(listPrograms(plan), 'on_all type '.length),
+    needsNodad: contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||

@@ -108,6 +108,31 @@ describe('--plain', () => {
     );
   });
 
+  it('names the cluster after the arguments if the node names are assumed', () => {
+    expect(textOf(fromOneFile, 'migrate.sh')).toContain('pcs cluster setup "$CLUSTER_NAME" "$NODE1"');
+    expect(textOf(pair, 'migrate.sh')).toContain('pcs cluster setup lb1-lb2 lb1');
+  });
+
+  it('checks in step 1 that IPaddr2 has the parameter nodad, if an IPv6 VIP needs it', () => {
+    const { plan } = planNodes(vrrpPair({ addresses: ['2001:db8::1/64'] }), plain);
+    expect([plan, pair].map((one) => textOf(one, 'migrate.sh').includes('OCF_RESKEY_nodad'))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it.each([
+    ['  * Online: [ lb-standby lb-maintenance ]', false],
+    ['  * Node lb1: standby', true],
+    ['  * Resource Group: VI_1 (unmanaged):', true],
+    ['Failed Resource Actions:', true],
+  ])('has a check.sh that takes "%s" for a problem: %s', (line, isProblem) => {
+    const patterns = [...textOf(pair, 'check.sh').matchAll(/^bad_\w+='(.*)'$/gm)].map(
+      ([, pattern]) => pattern,
+    );
+    expect(new RegExp(patterns.join('|')).test(line)).toBe(isProblem);
+  });
+
   it('takes assumed node names as arguments', () => {
     expect(textOf(fromOneFile, 'migrate.sh')).toMatch(/^NODE1=\$1 #.*\nNODE2=\$2 #/m);
     expect(textOf(fromOneFile, 'MIGRATION.md')).toContain('bash migrate.sh NODE1 NODE2');
@@ -118,6 +143,13 @@ describe('--plain', () => {
   it.each([
     ['192.0.2.1, which has use_vmac', { lines: 'use_vmac' }],
     ['a load balancer (virtual_server)', { before: virtualServer }],
+    ['process_names', { before: 'global_defs {\nprocess_names\n}\n' }],
+    ['vrrp_process_name', { before: 'global_defs {\nvrrp_process_name vrrp\n}\n' }],
+    ['vrrp_startup_delay', { before: 'global_defs {\nvrrp_startup_delay 20\n}\n' }],
+    [
+      'a tracked file with init_file overwrite',
+      { before: 'track_file up {\nfile /run/up\ninit_file 1 overwrite\n}\n', lines: 'track_file {\nup\n}' },
+    ],
     ['192.0.2.1 on lo', { addresses: ['192.0.2.1/32 dev lo'] }],
     ['a notify FIFO', { before: 'global_defs {\nvrrp_notify_fifo /run/fifo\n}\n' }],
     ['vip-192.0.2.1', { addresses: ['192.0.2.1/24 scope link'] }],
