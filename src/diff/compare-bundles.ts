@@ -1,6 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import { addressChanges } from './address-changes.ts';
 import { changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
+import { describeFaultChanges } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { describeCodeChanges, type WrittenFiles } from './script-changes.ts';
 import { lossesOf, summaryOf } from './summary.ts';
@@ -35,11 +36,13 @@ export function identifyCluster({ cluster, nodes }: Plan): ComparedCluster {
 function compareMeaning(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
   const losses = lossesOf(before, after);
+  const faults = describeFaultChanges(before, after);
   return {
     summary: summaryOf(before, after, changes),
     moves: addressChanges(before, after),
     commands: changedCommands(before, after),
     changes,
     ...(losses.length > 0 && { losses }),
+    ...(faults.length > 0 && { faults }),
   };
 }

@@ -27,6 +27,8 @@ export interface Comparison {
   readonly edited?: readonly string[];
   /** What is new in the configuration and not translated as it is. */
   readonly losses?: readonly string[];
+  /** Sentences about what the change breaks or fixes in the failover under Keepalived. */
+  readonly faults?: readonly string[];
   /** Sentences about changed script code, changed agents, and another version of kp2pcm. */
   readonly code?: readonly string[];
 }
@@ -38,12 +40,13 @@ export interface RenderWishes {
 
 /** The sentences; without a change for the cluster, what differs instead. */
 function sentencesOf(
-  { summary, changes, artefacts, edited = [], losses = [], code = [], notices = [] }: Comparison,
+  { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,
   { texts }: RenderWishes,
 ): readonly string[] {
   const warnings = [
     ...(edited.length > 0 ? [`Missing, or not as kp2pcm wrote them: ${edited.join(', ')}.`] : []),
     ...losses,
+    ...faults,
   ];
   if (summary.length > 0 || (changes && changes.length > 0)) return [...code, ...summary, ...warnings];
   if (artefacts.length === 0)
@@ -53,7 +56,7 @@ function sentencesOf(
     ...code,
     ...warnings,
     changes
-      ? edited.length + code.length > 0
+      ? edited.length + code.length + faults.length > 0
         ? 'The plan stays the same.'
         : 'The cluster stays the same. Only texts differ: comments, reasons, line numbers.'
       : 'The changes for the cluster are not known: there is no former plan.json to compare with.',

@@ -8,7 +8,7 @@ import { type CheckKind, checkRule } from './check-rule.ts';
 import type { Definition } from './tracking.ts';
 
 /** Each run of ethmonitor costs about 0.1 s of processor time. With this interval a VIP moves within 5 s of a link failure. */
-export const linkIntervalS = 3;
+const linkIntervalS = 3;
 
 const common: Omit<CheckKind<Definition>, 'agent'> = {
   rule: 'track-interface',
