@@ -65,7 +65,7 @@ function planOf(configuration: string): Plan {
 
 const addressesOf = (plan: Plan): Primitive[] =>
   plan.resources.flatMap((resource) =>
-    resource.kind === 'primitive' && resource.agent.endsWith(':IPaddr2') ? [resource] : [],
+    resource.kind === 'primitive' && resource.agent.endsWith(':vip') ? [resource] : [],
   );
 
 /** What the agent of the plan answers, by resource. */
