@@ -82,6 +82,11 @@ const parts: readonly Part[] = [
   { name: 'daemons', in: changing, when: hasScripts },
   { name: 'try-scripts', in: ['migrate.sh'], when: hasScripts },
   {
+    name: 'groups-without-vip',
+    in: checking,
+    when: ({ instances }) => instances.some(({ addresses }) => addresses.length === 0),
+  },
+  {
     name: 'watcher',
     in: checking,
     when: ({ files }) => files.some(({ path }) => path.endsWith('/watcher.py')),

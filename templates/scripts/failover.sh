@@ -4,14 +4,14 @@ hooks[more_checks]+=' check_failover check_node_health'
 # Asks Pacemaker's scheduler what it does if an active node fails. Its answer covers standby, bans, fail counts, failing
 # checks, unmanaged resources and missing fencing.
 check_failover() {
-  local node group resource actions target
+  local node group parts resource actions target
   for node in "${nodes[@]}"; do
-    actions=
-    for group in "${moving_groups[@]}"; do
-      if [[ ${holders[${plan["members $group"]%% *}]:-} != "$node" ]]; then continue; fi
+    actions=$(crm_simulate --simulate --live-check --node-fail "$node" 2>&1 || true)
+    for group in "${moving_groups[@]}" $(declare -F list_groups_without_vip >/dev/null && list_groups_without_vip); do
+      parts=${pacemaker["parts $group"]:-$group}
+      if [[ ${pacemaker["runs ${parts%% *}"]:-} != "$node" ]]; then continue; fi
       if declare -F note_only_node >/dev/null && note_only_node "$group" "$node"; then continue; fi
-      actions=${actions:-$(crm_simulate --simulate --live-check --node-fail "$node" 2>&1 || true)}
-      for resource in ${pacemaker["parts $group"]:-$group}; do
+      for resource in $parts; do
         # A line is `* Move RESOURCE ( lb1 -> lb2 )` or `* Start RESOURCE ( lb2 )`.
         target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
           sub(/ *\).*/, ""); print $NF }' <<<"$actions")

@@ -18,6 +18,7 @@ import failover from './failover.sh?raw';
 import fencing from './fencing.sh?raw';
 import followed from './followed.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
+import groupsWithoutVip from './groups-without-vip.sh?raw';
 import ipv4Vips from './ipv4-vips.sh?raw';
 import ipv6Vips from './ipv6-vips.sh?raw';
 import keepalived from './keepalived.sh?raw';
@@ -81,6 +82,7 @@ export const scriptParts = {
   followed,
   'give-back-network': giveBackNetwork,
   'ipv4-vips': ipv4Vips,
+  'groups-without-vip': groupsWithoutVip,
   'ipv6-vips': ipv6Vips,
   keepalived,
   'leave-cluster': leaveCluster,

@@ -66,14 +66,13 @@ node_find_foreground_scripts() { # UNIT
 # Prints a problem if the check fails now, or would fail without Keepalived.
 node_try_check() { # ID COMMAND USER GROUP TIMEOUT
   local words file status=0 user=${3:-root}
-  local asks='\b(pgrep|pidof|is-active|killall -0)( -\S+)* keepalived(\.service)?($|[ ;&|)>`])'
   # kp2pcm has quoted each word of the command.
   eval "words=($2)"
   if [[ -z $3 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0
   if [[ -n $(node_explain_exec_error "$file") ]]; then
     return 0
-  elif grep -E "^[^#]*$asks" < <(echo "${words[*]}" && grep -I '' "$file") | grep -vw kill >/dev/null; then
+  elif node_asks_for_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
     echo "problem the check $1 asks whether Keepalived runs. After the cutover it would fail on every node, and" \
       "Pacemaker would stop the VIPs. Take that out of the check."
   else
@@ -86,6 +85,18 @@ node_try_check() { # ID COMMAND USER GROUP TIMEOUT
     echo "problem the check $1 ends with status $status as $user, so Pacemaker would stop the VIPs that Keepalived holds" \
       "here. If it needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
   fi
+}
+
+# True if the shell code on standard input asks whether Keepalived runs. Each pipeline is examined alone, without its
+# quotes. A pipeline that only prints a message, or that sends Keepalived a real signal, does not ask.
+node_asks_for_keepalived() {
+  local name='[ /]keepalived(\.service)?($|[ |)>`])'
+  local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
+  # shellcheck disable=SC2016 # it removes the $ that ends a pattern of grep
+  sed -E 's/(^|\s)#.*//; s/\s+/ /g; s/[]["\x27^]//g; s/\$( |$)/\1/g; s/;|&&|\|\|/\n/g' |
+    sed -E 's/\bp?kill(all)? (-\S+ )*-(s ?|-signal[ =])?0\b/SIGNAL0/; s/\bgrep -\w*v\w* \S+//g
+      /\bp?kill(all)?\b/d; /^ ?(then |else )?(echo|printf|logger) /d' |
+    grep -E "$query.*$name|${name}status\b|/(keepalived|vrrp)\.pid\b" >/dev/null
 }
 
 # Prints why the kernel refuses to execute a file, or nothing.

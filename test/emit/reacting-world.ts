@@ -46,6 +46,9 @@ export class ReactingWorld extends CorosyncWorld {
       resource.kind === 'clone' ? [`${resource.of}\n`] : [],
     );
     this.lay('clones', cloned.join(''));
+    const withVip = plan.instances.flatMap(({ group, addresses }) => (addresses.length > 0 ? group : []));
+    const others = plan.resources.filter(({ kind, id }) => kind === 'group' && !withVip.includes(id));
+    this.lay('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
     this.lay('addresses', '');
     this.lay('asleep/status', 'State:\tT (stopped)\n');
     // No check fails.

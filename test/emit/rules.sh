@@ -95,6 +95,11 @@ tell_status() { # planned|planned-next
       echo '</resource>'
     done <"$STUB_WORLD/$1"
     echo '</group>'
+    # A group without a VIP runs on the first node.
+    while read -r group; do
+      printf '%s\n' "<group id=\"$group\">" "<resource id=\"master-$group\">" "<node name=\"${ALL_NODES%% *}\"/>" \
+        '</resource>' '</group>'
+    done <"$STUB_WORLD/groups-without-vip"
     # Services and checks run everywhere.
     while read -r resource; do
       echo "<resource id=\"$resource\">"

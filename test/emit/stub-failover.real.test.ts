@@ -154,3 +154,18 @@ it('check.sh expects no failover of a group that the plan bans from all other no
   expect(checkBriefly({ failover: '\n' }).output).toContain('no failover');
   expect(checkBriefly({ failover: '\n' }, banned).output).toMatch(/^OK/);
 });
+
+describe('check.sh and a group without a VIP', () => {
+  const text = (priority: number) =>
+    `vrrp_instance STORE {\ninterface eth0\nvirtual_router_id 5\npriority ${priority}\nnotify /bin/true\n}\n`;
+  const { plan } = planNodes({ lb1: text(150), lb2: text(100) }, { agents: 'standard' });
+  const stopped = healthy(plan, 'lb1').replace(/>\n<node.*\n<\/resource>/, '/>');
+
+  it.each<[string, Record<string, string>, RegExp]>([
+    ['runs', {}, /^OK/],
+    ['is stopped', { status: stopped }, /^CRITICAL - STORE must run on exactly one node, .*: no node/],
+    ['cannot move', { failover: '' }, /^WARNING - no failover: if lb1 fails/],
+  ])('tell whether it %s', (_, files, result) => {
+    expect(checkBriefly(files, plan).output).toMatch(result);
+  });
+});
