@@ -41,7 +41,7 @@ export function translate(input: TranslateInput): Translation {
     const idle = idleNopreempt(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
-    const refusals = isPlain ? refuseForPlainScripts(plan) : [];
+    const refusals = isPlain ? refuseForPlainScripts(plan, ofTheCluster) : [];
     if (refusals.length > 0) return { diagnostics: inOrder(refusals), sources };
     const translation = { plan, diagnostics: ofTheCluster };
     const inPacemaker = (group: ElectionGroup) => asAnnounced(group, translation);

@@ -12,7 +12,7 @@ interface Obstacle {
 }
 
 /** One error for each kind of thing in the plan that the plain scripts cannot migrate safely. */
-export function refuseForPlainScripts(plan: Plan): Diagnostic[] {
+export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnostic[] = []): Diagnostic[] {
   if (profileOf(plan) === 'fast')
     return [
       refuse({
@@ -25,6 +25,7 @@ export function refuseForPlainScripts(plan: Plan): Diagnostic[] {
   const obstacles = [findAddressObstacles, findServiceObstacles, findSettingObstacles].flatMap((find) =>
     find(plan),
   );
+  obstacles.push(...findChecksOfKeepalived(diagnostics));
   // Each of those may also need an agent with Python, which would be the same refusal in other words.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => refuse(first));
@@ -121,6 +122,17 @@ function findSettingObstacles(plan: Plan): Obstacle[] {
       origin,
     }));
   return [...settings, ...overwrittenFiles];
+}
+
+function findChecksOfKeepalived(diagnostics: readonly Diagnostic[]): Obstacle[] {
+  return diagnostics
+    .filter(({ code }) => code === pacemakerFindings.scriptAsksForKeepalived.code)
+    .map(({ at }) => ({
+      what: 'a check that asks whether Keepalived runs',
+      reason:
+        'The check would fail on all nodes after the cutover, and stop the VIPs. Remove it from keepalived.conf.',
+      origin: { from: at ? [at] : [] },
+    }));
 }
 
 function findPythonAgents(plan: Plan): Obstacle[] {

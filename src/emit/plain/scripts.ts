@@ -53,6 +53,7 @@ function buildView(plan: Plan, pcs: PcsDialect) {
   const commands = layOutPlainCommands(plan, pcs);
   const variables = listNameArguments(plan);
   const units = listUnits(plan);
+  const scriptSearch = searchScriptsCommand(plan, controlsKeepalived);
   const vips = new Set(contentsOf(plan).addresses.map(({ address }) => address));
   return {
     sources: visibleLine(plan.sources.join(', ')),
@@ -74,12 +75,13 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     hasLiteralSigns:
       units.length > 0 ||
       hasNotifyScripts(plan) ||
-      isLiteral([searchScriptsCommand(plan), ...commands.planCommands.flatMap(({ lines }) => lines.flat())]),
+      isLiteral([scriptSearch, ...commands.planCommands.flatMap(({ lines }) => lines.flat())]),
     secrets: listSecretVariables(plan).map((secret) => ({
       ...secret,
       missing: visibleLine(`the ${secret.isFile ? 'file' : 'variable'} ${secret.source} has no secret.`),
     })),
-    scriptSearch: searchScriptsCommand(plan),
+    scriptSearch,
+    questionSearch: searchScriptsCommand(plan, asksForKeepalived),
     hasNotifyScripts: hasNotifyScripts(plan),
     waiting: listWaitingResources(plan),
     units,
@@ -127,9 +129,13 @@ function listPrograms(plan: Plan): string[] {
   return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
 }
 
-/** A command that prints the lines of the user's scripts that stop or start Keepalived. Empty without scripts. */
-function searchScriptsCommand({ scripts = [] }: Plan): string {
+/** Extended regular expressions for lines of a script that deal with Keepalived. */
+const controlsKeepalived = '(stop|start|kill).*keepalived|keepalived (stop|start|restart)';
+const asksForKeepalived =
+  '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
+
+/** A command that prints the lines of the user's scripts that match one of these expressions. Empty without scripts. */
+function searchScriptsCommand({ scripts = [] }: Plan, pattern: string): string {
   const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
-  if (paths.size === 0) return '';
-  return `grep -sHnIE "(stop|start|kill).*keepalived|keepalived (stop|start|restart)" ${joinCommand(...paths)} || true`;
+  return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${joinCommand(...paths)} || true`;
 }

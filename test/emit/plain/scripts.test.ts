@@ -133,6 +133,16 @@ describe('--plain', () => {
     expect(new RegExp(patterns.join('|')).test(line)).toBe(isProblem);
   });
 
+  it.each([
+    ['    * web\t(systemd:nginx):\t Stopped', true],
+    ['    * vip-192.0.2.1\t(ocf:heartbeat:IPaddr2):\t Stopped', true],
+    ['  * power\t(stonith:fence_ipmilan):\t Stopped', false],
+    ['    * Stopped: [ lb1 ]', false],
+  ])('has a check.sh that takes "%s" after a simulated failure for a problem: %s', (line, isProblem) => {
+    const [, pattern = ''] = /grep -E '(.*)' <<<"\$result"/.exec(textOf(pair, 'check.sh')) ?? [];
+    expect(new RegExp(pattern).test(line)).toBe(isProblem);
+  });
+
   it('takes assumed node names as arguments', () => {
     expect(textOf(fromOneFile, 'migrate.sh')).toMatch(/^NODE1=\$1 #.*\nNODE2=\$2 #/m);
     expect(textOf(fromOneFile, 'MIGRATION.md')).toContain('bash migrate.sh NODE1 NODE2');
@@ -149,6 +159,10 @@ describe('--plain', () => {
     [
       'a tracked file with init_file overwrite',
       { before: 'track_file up {\nfile /run/up\ninit_file 1 overwrite\n}\n', lines: 'track_file {\nup\n}' },
+    ],
+    [
+      'a check that asks whether Keepalived runs',
+      { before: 'vrrp_script up {\nscript "/usr/bin/pidof keepalived"\n}\n', lines: 'track_script {\nup\n}' },
     ],
     ['192.0.2.1 on lo', { addresses: ['192.0.2.1/32 dev lo'] }],
     ['a notify FIFO', { before: 'global_defs {\nvrrp_notify_fifo /run/fifo\n}\n' }],
