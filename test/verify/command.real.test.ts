@@ -47,7 +47,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     // Each node has the scores of the other.
     const swap = 's/node="lb1"/node="other"/; s/node="lb2"/node="lb1"/; s/node="other"/node="lb2"/';
     const env = lay({
-      crm_simulate: `case $2 in */state-0.xml) grep -q lrm_rsc_op "$2" || sed -i '${swap}' "$2";; esac; exec "$real" "$@"`,
+      crm_simulate: `case $2 in */state-*.xml) grep -q lrm_rsc_op "$2" || sed -i '${swap}' "$2";; esac; exec "$real" "$@"`,
     });
     const { exitCode, stdout } = await verify([], { env });
     expect(stdout).toMatch(/ that no message announces/);
