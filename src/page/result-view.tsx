@@ -129,7 +129,7 @@ function Comparison({ files, options }: ChangesProps) {
   const [old, setOld] = useState(files);
   const [fresh, setFresh] = useState(files);
   const before = useTranslation(old, options);
-  const after = useTranslation(fresh, options);
+  const after = useTranslation(fresh, options, before.subject?.plan);
   return (
     <>
       {before.subject && after.subject ? (

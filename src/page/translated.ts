@@ -56,8 +56,13 @@ export interface Translated {
   readonly words: readonly string[];
 }
 
-export function translateFiles(files: readonly PageFile[], options: PageOptions): Translated {
-  const { input, read, words } = givenBy(files, options);
+export function translateFiles(
+  files: readonly PageFile[],
+  options: PageOptions,
+  earlierPlan?: Plan,
+): Translated {
+  const { input: given, read, words } = givenBy(files, options);
+  const input = earlierPlan ? { ...given, options: { ...given.options, earlierPlan } } : given;
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
@@ -70,8 +75,12 @@ export function commandFor(words: readonly string[]): string {
 }
 
 /** The translation of the files as they are. One that takes long waits until typing pauses. */
-export function useTranslation(files: readonly PageFile[], options: PageOptions): Translated {
-  const [translated, setTranslated] = useState(() => translateFiles(files, options));
+export function useTranslation(
+  files: readonly PageFile[],
+  options: PageOptions,
+  earlierPlan?: Plan,
+): Translated {
+  const [translated, setTranslated] = useState(() => translateFiles(files, options, earlierPlan));
   const tookMs = useRef(0);
   const isFirst = useRef(true);
   useLayoutEffect(() => {
@@ -82,13 +91,13 @@ export function useTranslation(files: readonly PageFile[], options: PageOptions)
     const timer = setTimeout(
       () => {
         const began = performance.now();
-        setTranslated(translateFiles(files, options));
+        setTranslated(translateFiles(files, options, earlierPlan));
         tookMs.current = performance.now() - began;
       },
       tookMs.current > 50 ? tookMs.current : 0,
     );
     return () => clearTimeout(timer);
-  }, [files, options]);
+  }, [files, options, earlierPlan]);
   return translated;
 }
 

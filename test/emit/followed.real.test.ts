@@ -26,7 +26,7 @@ describe.skipIf(!ready)('the addresses of an instance that follows a database', 
       if (step === 'configure') run('pcs', '-f', file, ...argv.slice(1));
     const set = (node: string, name: string, value: string) =>
       run('crm_attribute', '--node', node, '--name', name, '--update', value);
-    for (const node of [primary, other]) set(node, 'kp_interface_eth0', '0');
+    for (const node of [primary, other]) set(node, 'ethmonitor_eth0', '1');
     // One copy of the database is a little better.
     set(primary, 'master-redis', '6');
     set(other, 'master-redis', '5');
@@ -34,6 +34,6 @@ describe.skipIf(!ready)('the addresses of an instance that follows a database', 
       'Revised Cluster Status',
     );
     expect(after).toContain(`Promoted: [ ${primary} ]`);
-    expect(after).toMatch(new RegExp(`ip-VI_REDIS.* Started ${primary}`));
+    expect(after).toMatch(new RegExp(`vip-.* Started ${primary}`));
   });
 });

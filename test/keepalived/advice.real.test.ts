@@ -21,7 +21,7 @@ it.skipIf(!judge)(
       for (const [what, text, code] of withSuggestion) {
         // The installed release may have yet another name for the keyword.
         if (code === 'KP150') continue;
-        const suggestion = said(text)[0]?.suggestion;
+        const suggestion = said(text).find((message) => message.code === code)?.suggestion;
         if (!suggestion) throw new Error(`${what}: no suggestion`);
         const file = join(folder, 'keepalived.conf');
         writeFileSync(file, applied(text, suggestion));
