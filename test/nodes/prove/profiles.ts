@@ -63,7 +63,6 @@ export const pairs: Readonly<Record<string, Pair>> = {
       cluster.network(`ip link add corosync up type bridge
         plug corosync lb1 eth1 198.51.100.1/24; plug corosync lb2 eth1 198.51.100.2/24`),
     events: [checkFails, cablePulled],
-    measuresIdle: true,
   },
   'ten IPv4 VIPs': {
     // killHolder probes the last one.
