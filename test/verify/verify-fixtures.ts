@@ -35,7 +35,9 @@ const subjects = wanted.flatMap((word) => {
 if (wanted.length === 0) subjects.push(...known);
 const { SCENARIOS: scenarios, AGENTS: onlyProfile } = process.env;
 const runs = subjects.flatMap((subject) =>
-  agentProfiles.filter((agents) => agents === (onlyProfile ?? agents)).map((agents) => ({ ...subject, agents })),
+  agentProfiles
+    .filter((agents) => agents === (onlyProfile ?? agents))
+    .map((agents) => ({ ...subject, agents })),
 );
 const options = scenarios === undefined ? [] : ['--scenarios', scenarios];
 const counts = new Map<number, number>();
