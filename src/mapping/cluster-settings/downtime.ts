@@ -7,7 +7,7 @@ import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
 import { joinAddresses } from '../addresses/virtual-address.ts';
 import type { RuleContext } from '../rule.ts';
 
-/** What the agents take for one resource, measured with `npm run cluster:prove -- profiles`. */
+/** Upper estimates of what the agents take for one resource. `npm run cluster:prove -- profiles` measures the real times. */
 const ipAddr2 = { startMs: 200, stopMs: 150 };
 const ownAgent = { startMs: 100, stopMs: 100 };
 const duplicateDetectionMs = 2000;

@@ -94,7 +94,7 @@ say() {
 
 # For the background, where Pacemaker does not read the standard error.
 log() {
-  logger -t "$agent($id)" -- "$1"
+  logger -t kp2pcm -- "$agent($id): $1"
 }
 
 # `pcs status` shows the reason with the failed action.
