@@ -61,6 +61,7 @@ export const changedReleases: readonly Release[] = [
   '2.0.9',
   '2.0.11',
   '2.0.18',
+  '2.0.20',
   '2.1.0',
   '2.1.5',
   '2.2.0',
