@@ -37,6 +37,18 @@ hide_notify_scripts() {
   done
 }
 
+# True if VRRP has moved a VIP to or from the node. A VIP that Keepalived's files do not name, such as one that a later
+# plan has added, is on no node now. That says nothing about the state of its instance.
+has_changed_state() { # NODE
+  local resource now
+  now=$(list_held_vips "$1")
+  for resource in ${held_before[$1]} $now; do
+    if [[ " ${held_before[$1]}" == *" $resource "* && " $now" == *" $resource "* ]]; then continue; fi
+    if [[ -n ${holders[$resource]:-} || " ${named[*]} " == *" $resource "* ]]; then return 0; fi
+  done
+  return 1
+}
+
 # Every node is asked, because an interrupted run may have hidden the scripts. If VRRP has moved a VIP meanwhile, a
 # restart of Keepalived runs the scripts for the new state.
 restore_notify_scripts() {
@@ -44,7 +56,7 @@ restore_notify_scripts() {
   if [[ $dry_run == no ]]; then look; fi
   for node in "${reachable_nodes[@]}"; do
     action=reload
-    if [[ -v held_before[$node] && ${held_before[$node]} != "$(list_held_vips "$node")" ]]; then action=restart; fi
+    if [[ -v held_before[$node] ]] && has_changed_state "$node"; then action=restart; fi
     run on "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
   done
 }

@@ -198,6 +198,23 @@ describe('a plan with notify scripts', () => {
     expect(world.read('quiet-lb1/files')).toBeUndefined();
   });
 
+  it.each([
+    ['does not restart Keepalived for a VIP that its files do not name', '()', 'reload'],
+    [
+      'restarts Keepalived if it has not taken a VIP that its files name',
+      '($(list_held_vips lb1))',
+      'restart',
+    ],
+  ])('%s', (_, named, action) => {
+    const world = keep(new CorosyncWorld(plan));
+    world.layUnit('inactive', 'disabled');
+    world.lay('etc/lb1/keepalived.conf', 'notify_master a\n');
+    const commands = `${hideScripts}; named=${named}; : >"$STUB_WORLD/addresses"; restore_notify_scripts`;
+    world.call('rollback.sh', commands);
+    const actions = world.calls('systemctl').map(({ words }) => words[0]);
+    expect(actions.filter((word) => word === 'reload' || word === 'restart')).toEqual([action]);
+  });
+
   it('hides none of them if one comes from a variable', () => {
     const world = keep(new CorosyncWorld(plan));
     world.layUnit('inactive', 'disabled');
