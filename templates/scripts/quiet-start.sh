@@ -44,7 +44,7 @@ has_changed_state() { # NODE
   now=$(list_held_vips "$1")
   for resource in ${held_before[$1]} $now; do
     if [[ " ${held_before[$1]}" == *" $resource "* && " $now" == *" $resource "* ]]; then continue; fi
-    if [[ -n ${holders[$resource]:-} || " ${named[*]} " == *" $resource "* ]]; then return 0; fi
+    if [[ -n ${holders[$resource]:-} ]] || is_named_by_keepalived "$resource"; then return 0; fi
   done
   return 1
 }

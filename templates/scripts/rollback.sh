@@ -37,6 +37,7 @@ was() { # NODE PROPERTY=VALUE
 
 # Addresses that Keepalived's files name. It may have the others all the same, written in another way.
 named=()
+is_named_by_keepalived() { [[ " ${named[*]} " == *" $1 "* ]]; }
 
 # Keepalived has only what its own files say, and those of a later plan may not be there yet.
 check_keepalived() {
@@ -134,8 +135,7 @@ wait_for_return() { # RESOURCE...
 
 # Where a check keeps Keepalived from taking its addresses back, one of the other nodes has to.
 give_back() {
-  local node resource up=("${!holders[@]}" "${!placeholders[@]}")
-  local start=(systemctl start)
+  local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_spare_failed_servers systemctl start); fi
   run on_each "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_on_holders
@@ -163,7 +163,7 @@ look_at_end() {
   for resource in "${resources[@]}"; do
     place=${holders[$resource]:-}${placeholders[$resource]:+ and lo of ${placeholders[$resource]}}
     reason=$(failing_everywhere "$resource")
-    if [[ " ${named[*]} " != *" $resource "* ]]; then reason=", and Keepalived's files do not name it"; fi
+    if ! is_named_by_keepalived "$resource"; then reason=", and Keepalived's files do not name it"; fi
     if [[ -n $place && $place != *' '* ]]; then
       say "${plan["address $resource"]} is on $place"
     elif [[ -z $place && -n $reason ]]; then
