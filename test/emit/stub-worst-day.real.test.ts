@@ -74,11 +74,13 @@ it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps 
   const world = pair();
   world.lay('maintenance-mode', 'true\n');
   world.lay('work/cutover-begun', '');
-  const moved = 'lb2 192.0.2.50 eth0 24\\nlb2 192.0.2.51 eth0 32\\n';
+  world.lay('moved', 'lb2 192.0.2.50 eth0 24\nlb2 192.0.2.51 eth0 32\n');
+  // Both nodes run the hook at once and then read the addresses, so the file is replaced in one step.
   world.lay(
     'hook',
     `case "$name $*" in
-      'systemctl kill --signal=SIGSTOP'*) printf '${moved}' >"$STUB_WORLD/addresses" ;;
+      'systemctl kill --signal=SIGSTOP'*)
+        cp "$STUB_WORLD/moved" "$STUB_WORLD/moved-$BASHPID" && mv "$STUB_WORLD/moved-$BASHPID" "$STUB_WORLD/addresses" ;;
       'systemctl kill --signal=SIGKILL'*) sed -i s/=active/=inactive/ "$STUB_WORLD/unit" ;;
     esac\n`,
   );
