@@ -1,6 +1,6 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { templatesForVite } from './templates/vite-plugin.mjs';
+import { templatesForVite } from './build/vite-plugin.mjs';
 
 const real = 'test/**/*.real.test.ts';
 const live = 'test/nodes/live/*.test.ts';

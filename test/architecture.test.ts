@@ -29,7 +29,8 @@ function filesOf(folder: string, suffix: string): SourceFile[] {
 
 const product = [...filesOf('grammar', '.ts'), ...filesOf('src', '.ts'), ...filesOf('src', '.tsx')];
 const tests = filesOf('test', '.ts');
-const templates = ['.ts', '.mjs', '.hbs'].flatMap((suffix) => filesOf('templates', suffix));
+const templates = ['.ts', '.hbs'].flatMap((suffix) => filesOf('templates', suffix));
+const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => filesOf('build', suffix));
 
 /** What runs anywhere: everything but the command line and the page. */
 const core = product.filter(({ path }) => !/^src\/(?:cli|page)\//.test(path));
@@ -82,7 +83,8 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   shell: [],
   keepalived: ['grammar', 'shell'],
   cluster: ['keepalived', 'grammar', 'src/node-name.ts'],
-  companion: ['grammar'],
+  'earlier-releases': [],
+  companion: ['earlier-releases', 'grammar'],
   plan: ['companion', 'grammar'],
   // Its rule for checks puts the text of the agent into the plan.
   mapping: ['plan', 'cluster', 'companion', 'keepalived', 'grammar', 'shell', 'templates'],
@@ -222,7 +224,7 @@ describe('the areas of the source', () => {
   it('use few packages, each in its own place', () => {
     const packages = new Set(
       imports
-        .filter(({ to }) => !/^(?:grammar|src|templates|fixtures)\/|^node:|^child_process$/.test(to))
+        .filter(({ to }) => !/^(?:grammar|src|templates|fixtures|build)\/|^node:|^child_process$/.test(to))
         .map(({ from, to }) => `${roomOf(from)}: ${to}`),
     );
     expect([...packages].sort()).toEqual([
@@ -301,7 +303,17 @@ describe('the files', () => {
 
   it('have names that promise something', () => {
     const empty = /(?:^|[-/])(?:utils?|helpers?|common|misc|managers?|types|stuff|shared)(?:[-./]|$)/;
-    expect([...product, ...tests, ...templates].filter(({ path }) => empty.test(path))).toEqual([]);
+    expect(
+      [...product, ...tests, ...templates, ...buildScripts].filter(({ path }) => empty.test(path)),
+    ).toEqual([]);
+  });
+
+  it('of the build are not in templates, which holds only what is sent to users', () => {
+    const programs = ['.ts', '.mjs'].flatMap((suffix) => filesOf('templates', suffix));
+    expect(programs.map(({ path }) => path)).toEqual([
+      'templates/agents/index.ts',
+      'templates/scripts/index.ts',
+    ]);
   });
 
   it('are named in kebab case', () => {

@@ -1,4 +1,4 @@
-import checksum from '../../templates/script-code.checksum';
+import checksum from '../../build/script-code.checksum';
 import { version } from '../version.ts';
 
 /** Identifies the kp2pcm that wrote an output. Two builds of one version differ in the checksum. */

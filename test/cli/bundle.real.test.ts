@@ -14,7 +14,7 @@ const read = (path: string) => readFileSync(path, 'utf8');
 const sample = ['fixtures/start/haproxy-pair/lb1.conf', 'fixtures/start/haproxy-pair/lb2.conf'];
 
 beforeAll(() => {
-  execFileSync(process.execPath, ['build.mjs', dist], { cwd: root, stdio: 'pipe' });
+  execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: root, stdio: 'pipe' });
   // Two seconds on an idle machine, many times that next to other runs.
 }, 120_000);
 afterAll(() => rmSync(folder, { recursive: true }));

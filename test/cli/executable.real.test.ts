@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeExecutable } from '../../templates/package/node-program.ts';
+import { writeExecutable } from '../../build/package/node-program.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 const project = fileURLToPath(new URL('../../', import.meta.url));
@@ -17,7 +17,7 @@ const isPossible =
 describe.skipIf(!isPossible)('the executable', () => {
   it('translates and prints the page where there is no Node and no other file, as the package of npm does', () => {
     const [dist, root] = [join(folder, 'dist'), join(folder, 'root')];
-    execFileSync(process.execPath, ['build.mjs', dist], { cwd: project, stdio: 'pipe' });
+    execFileSync(process.execPath, ['build/build.mjs', dist], { cwd: project, stdio: 'pipe' });
     mkdirSync(root);
     const processor = process.arch === 'arm64' ? 'arm64' : 'x64';
     writeExecutable(join(root, 'kp2pcm'), dist, processor, folder);

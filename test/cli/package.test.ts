@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { bashCompletion, fishCompletion, zshCompletion } from '../../build/package/completions.ts';
+import { manPage } from '../../build/package/man-page.ts';
 import { commandForms } from '../../src/cli/parse-arguments.ts';
-import { bashCompletion, fishCompletion, zshCompletion } from '../../templates/package/completions.ts';
-import { manPage } from '../../templates/package/man-page.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 

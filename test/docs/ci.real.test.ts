@@ -96,7 +96,7 @@ function makePackages(): void {
     string,
     string,
   ];
-  execFileSync(process.execPath, ['build.mjs', join(current, 'dist')], { cwd: root, stdio: 'pipe' });
+  execFileSync(process.execPath, ['build/build.mjs', join(current, 'dist')], { cwd: root, stdio: 'pipe' });
   cpSync(`${root}package.json`, join(current, 'package.json'));
   cpSync(current, other, { recursive: true, filter: (path) => !path.endsWith('.cache') });
   const program = readFileSync(join(other, 'dist/program.cjs'), 'utf8');

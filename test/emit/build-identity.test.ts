@@ -1,8 +1,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { computeScriptCodeChecksum } from '../../build/precompile.mjs';
 import { thisBuild } from '../../src/emit/build-identity.ts';
-import { computeScriptCodeChecksum } from '../../templates/precompile.mjs';
 import { configuration, useWorkplace } from '../cli/cli-run.ts';
 
 const { write, path, kp2pcm } = useWorkplace();
@@ -13,7 +13,6 @@ test.each([
   ['agents/parts/ocf-agent.sh', true],
   ['migrate.sh.hbs', true],
   ['plain/new-template.hbs', true],
-  ['package/main.ts', false],
   ['scripts/.run.sh.swp', false],
   ['agents/parts/__pycache__/watch.pyc', false],
 ])('a change of templates/%s changes the checksum of the script code: %s', (name, isScriptCode) => {

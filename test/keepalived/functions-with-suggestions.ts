@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import ts from 'typescript';
-import { templatesForEsbuild } from '../../templates/esbuild-plugin.mjs';
+import { templatesForEsbuild } from '../../build/esbuild-plugin.mjs';
 
 const root = join(import.meta.dirname, '../..');
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import ts from 'typescript';
-import { templatesForEsbuild } from '../../templates/esbuild-plugin.mjs';
+import { templatesForEsbuild } from '../../build/esbuild-plugin.mjs';
 
 interface CountedSources {
   /** Calls of functions and rounds of loops so far. */

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import puppeteer, { type Browser, type ElementHandle, type Page } from 'puppeteer-core';
-import { buildPage } from '../../build-page.mjs';
+import { buildPage } from '../../build/build-page.mjs';
 
 /** The page in Debian's Chromium, as somebody uses it who sees its words. */
 export class OpenPage {

@@ -1,4 +1,4 @@
-// node --import ./templates/register.mjs test/page/screenshot.ts: writes the picture of the page in the README.
+// node --import ./build/register.mjs test/page/screenshot.ts: writes the picture of the page in the README.
 import { startBrowser } from './browser.ts';
 
 const browser = await startBrowser();

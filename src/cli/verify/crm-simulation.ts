@@ -48,7 +48,7 @@ function programEnvironment(env: Environment): Environment {
   return { ...env, LC_ALL: 'C', PATH: [...path, ...beside].join(':') };
 }
 
-/** Only `verify` starts programs: the module is loaded then, under the name that the build does not replace (see build.mjs). */
+/** Only `verify` starts programs: the module is loaded then, under the name that the build does not replace (see build/build.mjs). */
 // biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
 const childProcess = () => import('child_process');
 

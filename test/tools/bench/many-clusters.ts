@@ -1,5 +1,5 @@
 // The processor time of verify, regenerate --check and survey, after `npm run build`:
-// `node --import ./templates/register.mjs test/tools/bench/many-clusters.ts [PROGRAM]`.
+// `node --import ./build/register.mjs test/tools/bench/many-clusters.ts [PROGRAM]`.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';

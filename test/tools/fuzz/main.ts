@@ -30,7 +30,7 @@ const { values } = parseArgs({
   },
 });
 const runner = fileURLToPath(new URL('run.ts', import.meta.url));
-const register = fileURLToPath(new URL('../../../templates/register.mjs', import.meta.url));
+const register = fileURLToPath(new URL('../../../build/register.mjs', import.meta.url));
 /** An input of some kilobytes that takes so long never ends. The making small of a find shows as new inputs too. */
 const silenceMs = 60_000;
 /** More than any input of the fuzzer needs. */

@@ -1,4 +1,4 @@
-/** A template, precompiled by templates/precompile.mjs, with the partials that it includes. */
+/** A template, precompiled by build/precompile.mjs, with the partials that it includes. */
 declare module '*.hbs' {
   interface CompiledTemplate {
     readonly main: TemplateSpecification;
@@ -8,7 +8,7 @@ declare module '*.hbs' {
   export default template;
 }
 
-/** The checksum of the script code, computed by templates/precompile.mjs. */
+/** The checksum of the script code, computed by build/precompile.mjs. */
 declare module '*.checksum' {
   const checksum: string;
   export default checksum;

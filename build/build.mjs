@@ -1,15 +1,15 @@
 // Makes what is published: dist/kp2pcm.cjs with its program and compiled code, dist/index.js, the library, and the page.
-// `node build.mjs FOLDER` makes them in another folder.
+// `node build/build.mjs FOLDER` makes them in another folder.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from './build-page.mjs';
-import { templatesForEsbuild } from './templates/esbuild-plugin.mjs';
-import { licencesOf } from './templates/package/licences.mjs';
+import { templatesForEsbuild } from './esbuild-plugin.mjs';
+import { licencesOf } from './package/licences.mjs';
 
-const root = fileURLToPath(new URL('.', import.meta.url));
+const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = resolve(root, process.argv[2] ?? 'dist');
 
 /** @type {import('esbuild').BuildOptions} */

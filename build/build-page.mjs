@@ -4,10 +4,10 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { templatesForEsbuild } from './templates/esbuild-plugin.mjs';
-import { licencesOf } from './templates/package/licences.mjs';
+import { templatesForEsbuild } from './esbuild-plugin.mjs';
+import { licencesOf } from './package/licences.mjs';
 
-const root = fileURLToPath(new URL('.', import.meta.url));
+const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** Writes the page into a directory. */
 export async function buildPage(folder) {

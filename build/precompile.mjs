@@ -38,9 +38,8 @@ export function templateModule(path) {
   return `${imports}export default { main: ${main}, partials: { ${entries} } };\n`;
 }
 
-/** Files in templates/ that no output is made from: the build's own code, and what editors and Python leave behind. */
-const notScriptCode =
-  /^package\/|\.mjs$|\.d\.ts$|\.checksum$|(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
+/** Matches hidden files and the files that editors and Python leave behind in templates/. */
+const notScriptCode = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
 
 /**
  * Returns twelve hexadecimal digits that cover the names and contents of all script parts, templates and agents.
@@ -65,7 +64,7 @@ export function computeScriptCodeChecksum(directory) {
  * @returns {string}
  */
 export function checksumModule(path) {
-  return `export default ${JSON.stringify(computeScriptCodeChecksum(dirname(path)))};\n`;
+  return `export default ${JSON.stringify(computeScriptCodeChecksum(join(dirname(path), '../templates')))};\n`;
 }
 
 /** The names in `{{> name}}`, sorted, each once. */
