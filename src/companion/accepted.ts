@@ -1,4 +1,5 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { restoreEarlierSummary } from '../earlier-releases/warning-lines/index.ts';
 import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
@@ -23,7 +24,8 @@ export function isAccepted(diagnostic: Diagnostic, accepted: readonly AcceptedMe
 }
 
 function isMeant({ message, about = '' }: AcceptedMessage, { code, severity, summary }: Diagnostic): boolean {
-  return severity === 'warning' && code === message.value && summary.includes(about);
+  if (severity !== 'warning' || code !== message.value) return false;
+  return summary.includes(about) || restoreEarlierSummary(code, summary).includes(about);
 }
 
 function acceptsNothing({ message: { value: code, at }, about }: AcceptedMessage): Diagnostic {

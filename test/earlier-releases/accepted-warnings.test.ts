@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { groupedBy } from '../../grammar/source/grouped.ts';
+import { isAccepted } from '../../src/companion/accepted.ts';
+import { undoRewording } from '../../src/earlier-releases/warning-lines/rewording.ts';
+import { translate } from '../../src/index.ts';
+import { translatedCases, translationInput } from '../fixtures.ts';
+
+// Each line has a fixture, a code, and the first line of the warning as it was released. Never regenerate this file.
+const text = readFileSync(new URL('released-warnings.txt', import.meta.url), 'utf8');
+const released = [...text.matchAll(/^(\S+) (\S+) (.*)$/gm)].map(([, fixture = '', code = '', line = '']) => ({
+  fixture,
+  code,
+  about: JSON.parse(line) as string,
+}));
+
+describe('an `accepted` entry that quotes the whole released first line', () => {
+  it.each([...groupedBy(released, ({ fixture }) => fixture)])('still matches in %s', (name, entries) => {
+    const [fixture] = translatedCases.filter((candidate) => candidate.name === name);
+    const diagnostics = fixture ? translate(translationInput(fixture)).diagnostics : [];
+    const unmatched = entries.filter(({ code, about }) => {
+      const at = { file: 'kp2pcm.yaml', line: 1, column: 1, endLine: 1, endColumn: 1 };
+      const entry = { message: { value: code, at }, about, reason: 'reviewed' };
+      return !diagnostics.some((diagnostic) => isAccepted(diagnostic, [entry]));
+    });
+    expect(unmatched).toEqual([]);
+  });
+});
+
+describe('undoRewording', () => {
+  it.each([
+    ['a is down, b is down', 'is down', 'is away', 'a is away, b is away'],
+    [
+      'lb1 stops VI_1 late',
+      '{node} stops {group} late',
+      '{group} ends late on {node}',
+      'VI_1 ends late on lb1',
+    ],
+    ['VI_1: the VIP $& is down', 'the VIP {vip} is down', '{vip} is away', 'VI_1: $& is away'],
+    ['the VIP x is up', 'the VIP {vip} is down', '{vip} is away', 'the VIP x is up'],
+  ])('restores "%s"', (line, now, earlier, expected) => {
+    expect(undoRewording(line, { code: 'KP000', now, earlier })).toBe(expected);
+  });
+});
