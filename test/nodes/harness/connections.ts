@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { runWithClient } from './client-program.ts';
 import { harnessFile } from './keeper-process.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
@@ -26,24 +26,10 @@ export function serve(cluster: LiveCluster, machine: string, ...addresses: reado
 }
 
 /** Runs something while the client has connections to these addresses, and opens new ones. */
-export async function withConnections(
+export function withConnections(
   cluster: LiveCluster,
   addresses: readonly string[],
   run: () => Promise<unknown>,
 ): Promise<readonly Connections[]> {
-  const [program = '', ...words] = cluster.enter('client', 'python3', harnessFile('connections.py'));
-  const child = spawn(program, [...words, 'ask', ...addresses], { stdio: ['pipe', 'pipe', 'inherit'] });
-  let said = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    said += text;
-  });
-  const ended = once(child, 'close');
-  await Promise.race([once(child.stdout, 'data'), ended]);
-  try {
-    await run();
-  } finally {
-    child.stdin.end();
-  }
-  await ended;
-  return JSON.parse(said.split('\n')[1] ?? '') as Connections[];
+  return runWithClient(cluster, ['connections.py', 'ask', ...addresses], run);
 }

@@ -1,6 +1,4 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { harnessFile } from './keeper-process.ts';
+import { runWithClient } from './client-program.ts';
 import type { LiveCluster } from './live-cluster.ts';
 
 /** The result of the HTTP requests to one port; see http-client.py. */
@@ -24,27 +22,11 @@ export async function installWebServer(
 }
 
 /** Runs something while the client sends HTTP requests to these ports, each on a new connection. */
-export async function countRequests(
+export function countRequests(
   cluster: LiveCluster,
   address: string,
   ports: readonly number[],
   run: () => Promise<unknown>,
 ): Promise<readonly Requests[]> {
-  const [program = '', ...words] = cluster.enter('client', 'python3', harnessFile('http-client.py'));
-  const child = spawn(program, [...words, address, ...ports.map(String)], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    output += text;
-  });
-  const ended = once(child, 'close');
-  await Promise.race([once(child.stdout, 'data'), ended]);
-  try {
-    await run();
-  } finally {
-    child.stdin.end();
-  }
-  await ended;
-  return JSON.parse(output.split('\n')[1] ?? '') as Requests[];
+  return runWithClient(cluster, ['http-client.py', address, ...ports.map(String)], run);
 }

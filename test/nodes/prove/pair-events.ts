@@ -13,7 +13,7 @@ export interface PairEvent {
   readonly leave: Act;
   /** What gives the addresses back; absent if they stay. */
   readonly comeBack?: Act;
-  /** The way back is like that of other events, and gets no row. */
+  /** True if the failback is the same as after other events, and needs no row. */
   readonly backUntold?: true;
 }
 
@@ -104,7 +104,7 @@ export async function repeatEvents(
     for (const [index, { log }] of instances.entries()) {
       await log.add(event, ...away.flatMap((seen) => seen[index] ?? []));
       if (comeBack !== undefined && !backUntold)
-        await log.add(`${event}: the way back`, ...back.flatMap((seen) => seen[index] ?? []));
+        await log.add(`${event}: failback`, ...back.flatMap((seen) => seen[index] ?? []));
     }
   }
 }

@@ -70,7 +70,9 @@ async function readNotifyCalls(cluster: LiveCluster, node: string, sinceMs: numb
   return calls.flatMap((line) => {
     const [time, state = '', vips] = line.split(' ');
     const atMs = Number(time);
-    const delayMs = atMs - Math.max(...arrivals.filter((arrivalMs) => arrivalMs <= atMs));
+    // `ip monitor` can log the arrival a moment after Keepalived has started the script.
+    const arrivedMs = Math.max(...arrivals.filter((arrivalMs) => arrivalMs <= atMs + 500));
+    const delayMs = Math.max(0, atMs - arrivedMs);
     return atMs < sinceMs ? [] : [{ state, hasVip: vips !== '0', delayMs }];
   });
 }
