@@ -123,7 +123,7 @@ class Balancing {
     };
     const both = [first, second];
     await this.play('the active node leaves', both, move('lb1', leave, 'lb2'), true);
-    await this.play('it returns', both, move('lb1', comeBack, 'lb1'), true);
+    await this.play('the node returns', both, move('lb1', comeBack, 'lb1'), true);
     const cables = (state: string) =>
       this.#cluster.network(`ip link set port-lb1 ${state}; ip link set lb1-eth1 ${state}`);
     const fail = async () => {

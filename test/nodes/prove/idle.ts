@@ -60,8 +60,8 @@ export async function proveIdle(cluster: LiveCluster, report: Report): Promise<v
       .join('\n'),
   );
   const kinds = [
-    ['nothing happens, 20 tracked links', manyLinks],
-    ['nothing happens, the sample pair', sample],
+    ['idle, 20 tracked links', manyLinks],
+    ['idle, the sample pair', sample],
   ] as const;
   for (const [event, setup] of kinds) {
     await cluster.runOnAll('systemctl stop keepalived');

@@ -7,36 +7,38 @@ import type { Results } from './results.ts';
 export function measuredPage(page: string, all: Results): string {
   const { profiles = [], idle = [], moves = [], reactions = [], balancer = [], networks = [], ...more } = all;
   const { 'timers-of-two': ofTwo = [], 'timers-of-three': ofThree = [], services = [], ...results } = more;
+  const rowsOf = (isPlain: boolean) =>
+    Object.entries(results).flatMap(([part, rows]) => (part.startsWith('plain-') === isPlain ? rows : []));
   const lines = [
-    '| System | Cluster | Event | Probes | Lost | Longest gap | Address on two nodes |',
+    '| System | Cluster | Event | Probes | Lost | Longest downtime | VIP on two nodes |',
     '|---|---|---|---|---|---|---|',
-    ...Object.values(results).flat().map(lineOf),
+    ...rowsOf(false).map(lineOf),
   ];
-  const away: Column[] = [
-    ['Keepalived: away', 'Keepalived', longestGap],
-    ['migrated: away', 'migrated', longestGap],
+  const downtime: Column[] = [
+    ['Keepalived: downtime', 'Keepalived', longestGap],
+    ['Pacemaker: downtime', 'migrated', longestGap],
   ];
-  const both: Column = ['migrated: both nodes answer', 'migrated', twoOwners];
+  const both: Column = ['Pacemaker: VIP on two nodes', 'migrated', twoOwners];
   const after: Column[] = [
-    ['Keepalived: other node after', 'Keepalived', otherAfter],
-    ['migrated: other node after', 'migrated', otherAfter],
+    ['Keepalived: failover time', 'Keepalived', otherAfter],
+    ['Pacemaker: failover time', 'migrated', otherAfter],
   ];
   const timers = [...ofTwo, ...ofThree].map((row) => ({
     ...row,
     event: `${row.cluster.split('; ')[1]}: ${row.event}`,
   }));
   const worst = (row: EventRow) =>
-    row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, two owners for ${twoOwners(row)}`;
+    row.twoOwnersMs === 0 ? longestGap(row) : `${longestGap(row)}, on two nodes for ${twoOwners(row)}`;
   return fillMarkedBlocks(page, {
     profiles: eventTable(
       profiles,
       ['Keepalived', 'standard', 'fast'].map((side) => [side, side, longestGap]),
     ),
-    moves: eventTable(moves, [...away, ...after.slice(1), both]),
-    reactions: eventTable([...idle, ...reactions], [...away, ...after, both]),
+    moves: eventTable(moves, [...downtime, ...after.slice(1), both]),
+    reactions: eventTable([...idle, ...reactions], [...downtime, ...after, both]),
     timers: eventTable(timers, [
-      ['Keepalived: away', 'Keepalived', worst],
-      ['migrated: away', 'migrated', worst],
+      ['Keepalived: downtime', 'Keepalived', worst],
+      ['Pacemaker: downtime', 'migrated', worst],
       ['with a fencing device', 'fencing', worst],
     ]),
     balancer: crossTable(
@@ -45,8 +47,29 @@ export function measuredPage(page: string, all: Results): string {
     ),
     networks: crossTable(networks, (row) => (row.lost === 0 ? '**0**' : `${row.lost} of ${row.sent}`)),
     services: crossTable(services, ({ finding = '' }) => finding),
+    plain: plainTable(rowsOf(true)),
     cluster: lines.join('\n'),
   });
+}
+
+/** Joins the two rows that each event of a plain script has: its probes, and its HTTP requests. */
+function plainTable(rows: readonly EventRow[]): string {
+  const events = groupedBy(
+    [...rows].sort((one, other) => one.system.localeCompare(other.system, 'en')),
+    ({ system, cluster, event }) => `${system} ${cluster} ${event.replace(/: HTTP requests$/, '')}`,
+  );
+  const lostOf = (row?: EventRow) => (row ? `${row.lost || '**0**'} of ${row.sent}` : '–');
+  return markdownTable(
+    ['System', 'Cluster', 'Event', 'Lost probes', 'Failed requests', 'VIP on two nodes'],
+    [...events.values()].map(([probes, requests]) => [
+      probes.system,
+      probes.cluster.replace('`--plain`: ', ''),
+      probes.event,
+      lostOf(probes),
+      lostOf(requests),
+      twoOwners(probes),
+    ]),
+  );
 }
 
 /** A row for each event, a column for each kind of cluster. */

@@ -234,6 +234,9 @@ export async function proveMonth(cluster: LiveCluster, report?: Report): Promise
   }
   await play('rollback.sh', 0, () => run('rollback.sh'));
   const log = new EventLog(cluster, 'a pair', report);
-  await log.add(`a month of ordinary life (seed ${seed}): the worst of ${all.length} events`, observed(all));
+  await log.add(
+    `the worst of ${all.length} everyday events in less than an hour (seed ${seed})`,
+    observed(all),
+  );
   return surprises;
 }

@@ -84,6 +84,6 @@ export async function proveMoves(cluster: LiveCluster, report: Report, amount: A
     service('pacemaker'),
     standby,
     movesByHand('`crm_resource --move`', 'sleep 1;'),
-    movesByHand('three of them within a tenth of a second', ''),
+    movesByHand('three moves within a tenth of a second', ''),
   ]);
 }

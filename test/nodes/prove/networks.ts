@@ -106,7 +106,7 @@ export async function proveNetworks(cluster: LiveCluster, report?: Report): Prom
   await play('migrate.sh', 'lb1', run('migrate.sh', '--accept-new-mac'));
   await play('the active link of the bond is lost', 'lb1', () => cables('down', 'lb1-one'), true);
   await play('standby', 'lb2', onLb1('crm_standby --node lb1 --update on'));
-  await play('it returns', 'lb1', onLb1('crm_standby --node lb1 --delete'));
+  await play('the node returns', 'lb1', onLb1('crm_standby --node lb1 --delete'));
   const ring = onLb1('corosync-quorumtool -s | grep "Ring ID"');
   const before = await ring();
   await pause(300_000);

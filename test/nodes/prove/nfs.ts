@@ -112,7 +112,7 @@ export async function proveNfs(
     await cluster.powerOff('lb1');
     await waitForHolder(cluster, address, 'lb2');
   });
-  await during('it returns', async () => {
+  await during('the node returns', async () => {
     await cluster.powerOn('lb1');
     await waitForHolder(cluster, address, 'lb1');
   });

@@ -54,7 +54,7 @@ async function cutOff(cluster: LiveCluster, node: string, log: EventLog): Promis
     await new Promise((resolve) => setTimeout(resolve, 20_000));
   });
   const holders = (await cluster.holders(address)).join(' and ');
-  await log.add(`${node} loses contact with the others; 20 s later the address is on ${holders}`, apart);
+  await log.add(`${node} loses contact with the others; 20 s later the VIP is on ${holders}`, apart);
   await log.during(
     'contact is back',
     [address],

@@ -73,10 +73,10 @@ const ofBoth: readonly PairEvent[] = [
     },
     backUntold: true,
   },
-  { event: 'somebody deletes an address', leave: onLb1(`ip address del ${address}/24 dev eth0`) },
+  { event: 'somebody deletes a VIP', leave: onLb1(`ip address del ${address}/24 dev eth0`) },
   standStill(2500),
   {
-    event: 'the cable of the addresses and of VRRP is pulled',
+    event: 'the cable that carries the VIPs and VRRP is pulled',
     leave: async (cluster) => {
       await cluster.cable('lb1', 'down');
       await pause(3000);
@@ -90,7 +90,7 @@ const ofBoth: readonly PairEvent[] = [
 
 /** Keepalived hears of processes only in the first namespace of a kernel. */
 const processEnds: PairEvent = {
-  event: 'a tracked process ends',
+  event: 'a tracked process exits',
   leave: onLb1('systemctl stop cron'),
   comeBack: onLb1('systemctl start cron'),
   backUntold: true,

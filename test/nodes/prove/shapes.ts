@@ -37,7 +37,7 @@ services:
 `;
 
 export const shapes: Readonly<Record<string, Shape>> = {
-  'active/passive, nginx with the address': {
+  'active/passive, nginx follows the VIP': {
     nodes: ['lb1', 'lb2'],
     instances: [instance(1, { lb1: 150, lb2: 100 })],
     companion: `fencing: none
@@ -98,7 +98,7 @@ export async function proveShape(
     await cluster.powerOff('lb1');
     await new Promise((resolve) => setTimeout(resolve, 8000));
   });
-  await during('it returns', async () => {
+  await during('the node returns', async () => {
     await cluster.powerOn('lb1');
     await waitForBestNodes(cluster, setup);
   });
