@@ -1,4 +1,5 @@
-// npm run build:page: writes dist/kp2pcm.html, the page with all that it needs in one file.
+// `npm run build:page` writes dist/kp2pcm.html, a single file that contains the browser page with its script and
+// styles.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -28,11 +29,11 @@ export async function buildPage(folder) {
     logLevel: 'warning',
   });
   const source = (name) => readFileSync(join(root, 'src/page', name), 'utf8');
-  // In the text of a page it would begin a comment.
+  // Inside an HTML page, `<!--` would begin a comment.
   const script = outputFiles[0].text.replaceAll('<!--', '\\x3c!--');
   const { code: style } = await transform(source('page.css'), { loader: 'css', minify: true });
   const licences = licencesOf([metafile], root);
-  // What would end the element or the comment around it.
+  // These strings would end the script element or the licence comment too early.
   if (/<\/script/i.test(script) || licences.includes('-->')) throw new Error('the page would end too early');
   const sumOf = (text) => createHash('sha256').update(text).digest('base64');
   const parts = {

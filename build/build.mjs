@@ -1,5 +1,5 @@
-// Makes what is published: dist/kp2pcm.cjs with its program and compiled code, dist/index.js, the library, and the page.
-// `node build/build.mjs FOLDER` makes them in another folder.
+// Builds the published files in dist/: the command kp2pcm.cjs with its program and code cache, the library index.js,
+// and the browser page. `node build/build.mjs FOLDER` writes them to another folder.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -26,18 +26,18 @@ const common = {
 
 rmSync(folder, { recursive: true, force: true });
 
-// CommonJS starts 4 ms sooner than an ES module and needs no stand-in for `require`.
+// CommonJS starts 4 ms faster than an ES module and needs no replacement for `require`.
 const commonJs = { ...common, platform: 'node', format: 'cjs' };
 const program = await build({
   ...commonJs,
   entryPoints: ['src/cli/program.ts'],
   outfile: join(folder, 'program.cjs'),
-  // What src/cli/load-program.ts calls.
+  // The program is wrapped in a function, which src/cli/load-program.ts calls.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
-  // A script that V8 runs from compiled code knows no import(): what is loaded only when needed is required then.
+  // A script that V8 runs from its code cache cannot use import(), so lazy imports become calls of require().
   supported: { 'dynamic-import': false },
-  // Commander could start other programs as subcommands and loads the module for that at once, which costs 4 ms.
+  // Commander loads child_process at start-up for external subcommands. kp2pcm has none, and saves 4 ms with a stub.
   alias: {
     'node:child_process': './src/cli/no-child-process.ts',
     '@noble/hashes/sha2.js': './src/cli/node-sha256.ts',
@@ -48,13 +48,16 @@ await build({
   ...commonJs,
   entryPoints: ['src/cli/kp2pcm.ts'],
   outfile: join(folder, 'kp2pcm.cjs'),
-  // npm links the file as the command itself.
+  // npm links this file as the command, so it needs a shebang line.
   banner: { js: '#!/usr/bin/env node' },
 });
 chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
 await writeCodeCache();
 
-/** esbuild escapes strings but leaves regular expressions as they are, and src/cli/load-program.ts reads Latin-1. */
+/**
+ * Escapes the non-ASCII characters that esbuild leaves in regular expressions. src/cli/load-program.ts reads the file
+ * as Latin-1.
+ */
 function escapeToAscii(path) {
   const text = readFileSync(path, 'utf8');
   const escaped = text.replace(
@@ -64,7 +67,7 @@ function escapeToAscii(path) {
   writeFileSync(path, escaped);
 }
 
-/** Compiled code for the way that most runs take: translations to standard output, of files of several kinds. */
+/** Writes V8's code cache after running the most common command, a translation to standard output, on a few samples. */
 async function writeCodeCache() {
   const outfile = join(folder, 'write-code-cache.cjs');
   await build({ ...commonJs, entryPoints: ['src/cli/write-code-cache.ts'], outfile });
@@ -77,7 +80,7 @@ async function writeCodeCache() {
   rmSync(outfile);
 }
 
-// `neutral` refuses Node's modules: the library also runs in a browser.
+// The platform `neutral` rejects imports of Node's modules, because the library must also run in a browser.
 const library = await build({
   ...common,
   entryPoints: ['src/index.ts'],

@@ -1,7 +1,9 @@
 import { dirname, resolve } from 'node:path';
 import { checksumModule, templateModule, textModule } from './precompile.mjs';
 
-/** Lets the bundle import templates, and any file's text as `FILE?raw`, as Vite spells it. */
+/**
+ * Returns the esbuild plugin that imports templates, and imports the text of any file with Vite's syntax `FILE?raw`.
+ */
 export function templatesForEsbuild() {
   return {
     name: 'kp2pcm-templates',

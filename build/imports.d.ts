@@ -18,13 +18,13 @@ declare module '*/precompile.mjs' {
   export function computeScriptCodeChecksum(directory: string): string;
 }
 
-/** A file's text as it is. */
+/** The unchanged text of a file. */
 declare module '*?raw' {
   const text: string;
   export default text;
 }
 
-/** The runtime half of Handlebars; the declaration that the package carries is empty. */
+/** The runtime part of Handlebars. The package's own declaration for it is empty. */
 declare module 'handlebars/runtime.js' {
   import Handlebars from 'handlebars';
   export default Handlebars;

@@ -7,9 +7,11 @@ import Handlebars from 'handlebars';
 const helperNames = ['sh', 'comment', 'md', 'literal', 'fenced', 'verbatim'];
 
 /**
- * Without `noEscape` a quote in a shell script becomes an HTML entity; `strict` makes a misspelt field an error;
- * `preventIndent` keeps a partial on an indented line from shifting the text of heredocs; `knownHelpersOnly` makes
- * an unknown helper an error of the build.
+ * The options of Handlebars' compiler.
+ * `noEscape` keeps a quote in a shell script from becoming an HTML entity.
+ * `strict` makes a misspelt field an error.
+ * `preventIndent` keeps an indented partial from shifting the text of heredocs.
+ * `knownHelpersOnly` makes an unknown helper a build error.
  */
 const options = {
   noEscape: true,
@@ -19,13 +21,13 @@ const options = {
   knownHelpersOnly: true,
 };
 
-/** The ES module that stands for `FILE?raw`: the text of the file as it is. */
+/** Returns the ES module for an import of `FILE?raw`. It exports the unchanged text of the file. */
 export function textModule(path) {
   return `export default ${JSON.stringify(readFileSync(path, 'utf8'))};\n`;
 }
 
 /**
- * The ES module that stands for a template. Its default export is `{ main, partials }`: Handlebars' runtime form of the
+ * Returns the ES module for an import of a template. Its default export is `{ main, partials }`: the precompiled
  * template, and the modules of the partials that it includes, by name.
  */
 export function templateModule(path) {
@@ -67,7 +69,7 @@ export function checksumModule(path) {
   return `export default ${JSON.stringify(computeScriptCodeChecksum(join(dirname(path), '../templates')))};\n`;
 }
 
-/** The names in `{{> name}}`, sorted, each once. */
+/** Returns the sorted names of the partials that a template includes, without duplicates. */
 function partialNames(ast) {
   const names = new Set();
   const visitor = new Handlebars.Visitor();

@@ -2,7 +2,7 @@ import { series } from '../../grammar/source/release.ts';
 import { commandForms, commandNames, emitted, optionsOf } from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
-/** The words of options that read their value themselves. */
+/** The possible values of options that parse their value themselves, so that Commander does not know them. */
 const ownWords: Readonly<Record<string, readonly string[]>> = {
   '--emit': Object.keys(emitted),
   '--keepalived': series,
@@ -11,21 +11,24 @@ const ownWords: Readonly<Record<string, readonly string[]>> = {
 const forms = commandNames.map((name) => ({
   name,
   does: commandForms[name].does,
-  options: optionsOf(name).map(completed),
+  options: optionsOf(name).map(describeOption),
 }));
 const commands = forms.filter(({ name }) => name !== 'translate');
 const names = commands.map(({ name }) => name);
 
-/** `-o, --output <dir>` has the names `-o` and `--output`, and the value `dir`. */
-function completed({ flags, meaning, takes }: ReturnType<typeof optionsOf>[number]) {
+/**
+ * Splits an option for completion. For example, `-o, --output <dir>` has the names `-o` and `--output` and the value
+ * `dir`.
+ */
+function describeOption({ flags, meaning, takes }: ReturnType<typeof optionsOf>[number]) {
   const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
   const spelled = listed.split(', ');
   const words = typeof takes === 'object' ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
-  // A menu has little room.
+  // A completion menu has room for only the first part of the description.
   return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
 }
 
-/** Which command a line is about: the program's own is the translation. */
+/** The commands whose options can be completed. Without a command name, kp2pcm translates. */
 const findCommand = (line: string) => `local word command=translate
   for word in ${line}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * The licences of the packages whose code a bundle holds: they ask to be passed on.
+ * Returns the licence texts of all bundled packages, which must be distributed with their code.
  *
  * @param {import('esbuild').Metafile[]} metafiles
  * @param {string} root

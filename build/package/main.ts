@@ -1,5 +1,5 @@
-// npm run package [-- x64|arm64]: writes what installs kp2pcm on Linux into packages/. For each processor that is a .deb
-// and an archive, with a program that needs no Node; kp2pcm-VERSION.tgz is for npm.
+// `npm run package [-- x64|arm64]` writes the Linux packages into packages/. Each processor type gets a .deb and an
+// archive with an executable that needs no Node. kp2pcm-VERSION.tgz is the npm package.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,9 +14,9 @@ import { type Processor, writeExecutable } from './node-program.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const packages = join(root, 'packages');
 const debianNames = { x64: 'amd64', arm64: 'arm64' };
-/** The date of all files, so that the same sources give the same bytes: the one that npm gives to files. */
+/** All packaged files get the fixed date that npm uses, so that the same sources give the same bytes. */
 const epoch = '499162500';
-/** Debian wants an address, and there is none that anybody reads. */
+/** A Debian package requires a maintainer's e-mail address. This one is a placeholder. */
 const contact = 'kp2pcm contributors <noreply@example.org>';
 
 const changes = `kp2pcm (${version}) unstable; urgency=medium
@@ -30,7 +30,7 @@ const overrides = `# Node is one program with its libraries, and is taken as it 
 kp2pcm: embedded-library
 `;
 
-/** Fills a directory with what goes to /usr, from the unpacked package of npm. */
+/** Fills a directory with the files for /usr, taken from the unpacked npm package. */
 function fillUsr(usr: string, npmPackage: string, processor: Processor, scratch: string): void {
   const write = (path: string, text: string | Uint8Array) => {
     mkdirSync(dirname(join(usr, path)), { recursive: true });
@@ -71,12 +71,12 @@ Description: translate keepalived.conf into a Pacemaker migration
 `;
   mkdirSync(join(tree, 'DEBIAN'));
   writeFileSync(join(tree, 'DEBIAN/control'), control);
-  // Smaller by a tenth, the last level takes twice the time.
+  // The highest compression level would save a tenth of the size, but take twice as long.
   const words = ['--root-owner-group', '-Zxz', '-z3', '--build', tree, packages];
   execFileSync('dpkg-deb', words, { env: { ...process.env, SOURCE_DATE_EPOCH: epoch }, stdio: 'pipe' });
 }
 
-/** Its directories fit into /usr/local. */
+/** Writes a tar archive that can be unpacked into /usr/local. */
 function writeArchive(tree: string, processor: Processor): void {
   const name = `kp2pcm-${version}-linux-${processor}`;
   const same = ['--sort=name', `--mtime=@${epoch}`, '--owner=0', '--group=0', '--numeric-owner'];

@@ -9,8 +9,8 @@ export function manPage(): string {
     '.SH NAME',
     'kp2pcm \\- translate keepalived.conf into a Pacemaker migration',
     '.SH SYNOPSIS',
-    ...pageLines(helpOf(), '.SH'),
-    ...commands.flatMap((name) => [`.SH KP2PCM ${name.toUpperCase()}`, ...pageLines(helpOf(name), '.SS')]),
+    ...formatHelp(helpOf(), '.SH'),
+    ...commands.flatMap((name) => [`.SH KP2PCM ${name.toUpperCase()}`, ...formatHelp(helpOf(name), '.SS')]),
     '.SH SEE ALSO',
     'The documents in share/doc/kp2pcm, first README.md.',
     '',
@@ -18,12 +18,14 @@ export function manPage(): string {
 }
 
 /** `Exit codes: 0 done, 1 differs` */
-function exitCodes(line: string): string[] {
-  return [...line.matchAll(/(\d+) ([^,]+)/g)].flatMap(([, code = '', meaning = '']) => item(code, meaning));
+function formatExitCodes(line: string): string[] {
+  return [...line.matchAll(/(\d+) ([^,]+)/g)].flatMap(([, code = '', meaning = '']) =>
+    formatItem(code, meaning),
+  );
 }
 
-function item(term: string, meaning: string): string[] {
-  return ['.TP', `\\fB${escaped(term)}\\fR`, escaped(meaning)];
+function formatItem(term: string, meaning: string): string[] {
+  return ['.TP', `\\fB${escapeRoff(term)}\\fR`, escapeRoff(meaning)];
 }
 
 function helpOf(...command: string[]): string {
@@ -33,19 +35,21 @@ function helpOf(...command: string[]): string {
 }
 
 /** Lines of a help text in the language of man pages. */
-function pageLines(help: string, heading: '.SH' | '.SS'): string[] {
+function formatHelp(help: string, heading: '.SH' | '.SS'): string[] {
   return help.split('\n').flatMap((line) => {
     const [, title] = /^(\S.*):$/.exec(line) ?? [];
-    if (title) return `${heading} ${escaped(title)}`;
-    if (line.startsWith('Exit codes: ')) return ['.SH EXIT STATUS', ...exitCodes(line)];
+    if (title) return `${heading} ${escapeRoff(title)}`;
+    if (line.startsWith('Exit codes: ')) return ['.SH EXIT STATUS', ...formatExitCodes(line)];
     const [, term, meaning = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
-    if (term) return item(term, meaning);
+    if (term) return formatItem(term, meaning);
     if (line === '') return [];
-    return line.startsWith(' ') ? escaped(line.trim()) : ['.PP', escaped(line.replace(/^Usage: +/, ''))];
+    return line.startsWith(' ')
+      ? escapeRoff(line.trim())
+      : ['.PP', escapeRoff(line.replace(/^Usage: +/, ''))];
   });
 }
 
-function escaped(text: string): string {
+function escapeRoff(text: string): string {
   return text
     .replaceAll('\\', '\\e')
     .replaceAll('-', '\\-')

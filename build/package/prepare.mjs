@@ -4,8 +4,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 const { npm_config_global: isGlobal, _PACOTE_NO_PREPARE_: isOfGit } = process.env;
-// `npm install --global GIT-URL` installs nothing that the build needs, and leaves a link to its temporary clone where the
-// package belongs (npm/cli#8440 and #3692).
+// `npm install --global GIT-URL` does not install the build's dependencies. It also leaves a link to its temporary
+// clone in the package's place (npm/cli#8440 and #3692). The following lines work around both.
 if (isGlobal && isOfGit) {
   const place = join(execSync('npm root --global', { encoding: 'utf8' }).trim(), 'kp2pcm');
   rmSync(place);
