@@ -28,7 +28,7 @@ function describeOption({ flags, meaning, takes }: ReturnType<typeof optionsOf>[
   return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
 }
 
-/** The commands whose options can be completed. Without a command name, kp2pcm translates. */
+/** Returns shell code that finds the kp2pcm command in a command line. The default command is `translate`. */
 const findCommand = (line: string) => `local word command=translate
   for word in ${line}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac
