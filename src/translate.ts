@@ -12,7 +12,7 @@ import { keepalivedFindings } from './keepalived/findings.ts';
 import { causes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
-import { idleNopreempt } from './mapping/placement/scores.ts';
+import { idleNopreempt } from './mapping/model/scores.ts';
 import { checksOfStandbys } from './mapping/services/standby-checks.ts';
 import { failoverFaults, faultsOnce } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';

@@ -253,6 +253,51 @@ describe('the areas of the source', () => {
   });
 });
 
+/**
+ * The layers of src/mapping, from the lowest to the highest. A part is a file or a directory of src/mapping. It may import
+ * parts of lower layers, but no other part of its own layer.
+ */
+const mappingLayers: readonly (readonly string[])[] = [
+  // Message codes, paths, and the encoding of agent parameters.
+  [
+    'findings.ts',
+    'checker-unit.ts',
+    'profile.ts',
+    'node-parameters.ts',
+    'script-arguments.ts',
+    'script-umask.ts',
+  ],
+  // What a rule returns, and the outcome of a line that no rule handles.
+  ['contribution.ts', 'default-fates.ts'],
+  // The facts about groups, checks and services that are computed before any rule runs.
+  ['model', 'carried-values.ts', 'fates.ts'],
+  ['rule.ts', 'ordering.ts'],
+  // The rules, by subject.
+  ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],
+  // The downtime depends on the agents of the VIPs, and services replace checks.
+  ['cluster-settings', 'services'],
+  ['rules.ts'],
+  ['build-plan.ts'],
+];
+
+describe('the layers of src/mapping', () => {
+  const partOf = (path: string) => /^src\/mapping\/([^/]+)/.exec(path)?.[1];
+  const layerOf = (part: string) => mappingLayers.findIndex((layer) => layer.includes(part));
+
+  it('contain every file and directory of src/mapping', () => {
+    const parts = new Set(product.flatMap(({ path }) => partOf(path) ?? []));
+    expect([...parts].sort()).toEqual(mappingLayers.flat().sort());
+  });
+
+  it('import only from lower layers', () => {
+    const wrong = imports.filter(({ from, to }) => {
+      const [own, other] = [partOf(from), partOf(to)];
+      return own !== undefined && other !== undefined && own !== other && layerOf(other) >= layerOf(own);
+    });
+    expect(wrong).toEqual([]);
+  });
+});
+
 describe('the core', () => {
   it('imports no module of Node: it runs in a browser', () => {
     const paths = new Set(core.map(({ path }) => path));

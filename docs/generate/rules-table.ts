@@ -1,5 +1,5 @@
 import { placedKeywords } from '../../grammar/directives/index.ts';
-import { rules } from '../../src/mapping/rules.ts';
+import { firstStageRules, secondStageRules } from '../../src/mapping/rules.ts';
 import type { Origin, Plan } from '../../src/plan/plan.ts';
 import { keywordsOf } from './keywords-of.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
@@ -45,7 +45,7 @@ function rulesTable(
   handled: ReadonlySet<string>,
 ): string {
   const paths = placedKeywords().map(({ path }) => path);
-  const rows = rules.map(({ name, sentence }) => [
+  const rows = [...firstStageRules, ...secondStageRules].map(({ name, sentence }) => [
     `\`${name}\``,
     sentence,
     [...(elements.get(name) ?? [])].sort().join(', ') || 'nothing of its own',

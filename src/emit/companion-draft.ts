@@ -11,16 +11,16 @@ import {
 import { nfsServerUnits } from '../keepalived/services/storage-commands.ts';
 import type { TrackedProcess } from '../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
-import { type MovingGroup, nameGroups } from '../mapping/addresses/moving-group.ts';
-import { type FoundStorage, findStorage } from '../mapping/services/found-storage.ts';
+import { type FoundStorage, findStorage } from '../mapping/model/found-storage.ts';
+import { type MovingGroup, nameGroups } from '../mapping/model/moving-group.ts';
 import {
   hasOneWeight,
   keyOf,
   scriptFilesOf,
   scriptsOf,
   togetherOf,
-} from '../mapping/services/settled-services.ts';
-import { type TrackEffect, trackingOf } from '../mapping/tracking/tracking.ts';
+} from '../mapping/model/settled-services.ts';
+import { type TrackEffect, trackingOf } from '../mapping/model/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
 import { type ClusterSettings, lineOf } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';

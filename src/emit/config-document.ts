@@ -23,7 +23,7 @@ import type {
 import type { BfdInstance } from '../keepalived/tracking/tracked-objects.ts';
 import { formatIpAddress, type IpAddress, type Network } from '../keepalived/words/ip-address.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
-import { trackedByInstance } from '../mapping/tracking/tracking.ts';
+import { trackedByInstance } from '../mapping/model/tracking.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 
 /** How a value stands in the document: null for none, an address in one form, all else as it is. */

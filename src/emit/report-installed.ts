@@ -1,5 +1,5 @@
 import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
-import { checkerUnit } from '../mapping/lvs/checker-unit.ts';
+import { checkerUnit } from '../mapping/checker-unit.ts';
 import { contentsOf, profileOf } from '../plan/contents.ts';
 import { linkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';

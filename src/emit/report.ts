@@ -1,10 +1,10 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
-import { checkerFilePath, checkerUnit } from '../mapping/lvs/checker-unit.ts';
+import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
+import { followingServices } from '../mapping/model/settled-services.ts';
 import { isRootsOwn } from '../mapping/needed-scripts.ts';
-import { followingServices } from '../mapping/services/settled-services.ts';
 import { nameAfterNodes } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';

@@ -1,5 +1,5 @@
 import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.ts';
-import { type FoundStorage, isSamePath } from '../mapping/services/found-storage.ts';
+import { type FoundStorage, isSamePath } from '../mapping/model/found-storage.ts';
 import { quoteYaml } from './escaped-text.ts';
 
 /** A service that `init` proposes: the name it should get, remarks for the user, and the lines below the name. */

@@ -11,7 +11,6 @@ import { distinctRuleIds, ElementIds } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
   ClusterSettings,
-  Constraint,
   Fate,
   ManualStep,
   PlanBody,
@@ -22,7 +21,6 @@ import type {
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 import { withMigration } from './addresses/migration.ts';
-import { type MovingGroup, nameGroups } from './addresses/moving-group.ts';
 import { joinAddresses } from './addresses/virtual-address.ts';
 import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -31,16 +29,17 @@ import { agentFilesFor, type Contribution, leftToDo, memberPlaces, spanOfPlace }
 import { withPlanNames } from './default-fates.ts';
 import { settleFates } from './fates.ts';
 import { pacemakerFindings } from './findings.ts';
+import { type MovingGroup, nameGroups } from './model/moving-group.ts';
+import { unitsWithoutProcess } from './model/placed-service.ts';
+import { scoresOf, stays } from './model/scores.ts';
+import { offersFor, settleServices } from './model/settled-services.ts';
 import { neededScripts } from './needed-scripts.ts';
-import { scoresOf, stays } from './placement/scores.ts';
 import { chooseProfile } from './profile.ts';
-import type { RuleContext } from './rule.ts';
-import { rules } from './rules.ts';
+import type { Rule, RuleContext } from './rule.ts';
+import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkLinks, checkServices } from './services/companion-checks.ts';
 import { checkNames } from './services/companion-names.ts';
-import { unitsWithoutProcess } from './services/placed-service.ts';
 import { withFollowing } from './services/service.ts';
-import { offersFor, settleServices } from './services/settled-services.ts';
 import { nameChecks } from './tracking/check-kinds.ts';
 
 /** Lines that a message names; the others have the same remedy. */
@@ -97,13 +96,10 @@ export function buildPlan(
   const surroundings = { cluster, groups, companion };
   const { checks, services } = settleServices(found, surroundings, manageServices ? ids : undefined);
   const offers = manageServices ? [] : offersFor(found, surroundings);
-  const constraints: Constraint[] = [];
-  const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids, constraints };
-  const made = rules.flatMap((rule) => {
-    const parts = [rule.apply(context)].flat();
-    constraints.push(...gathered(parts, 'constraints'));
-    return parts.map((part) => ({ ...part, rule: rule.name }));
-  });
+  const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
+  const firstStage = applyRules(firstStageRules, context);
+  const constraints = gathered(firstStage, 'constraints');
+  const made = [...firstStage, ...applyRules(secondStageRules, { ...context, constraints })];
   const value = planOf(context, made, readerLines.flat(), offers);
   return {
     value,
@@ -123,13 +119,17 @@ export function buildPlan(
 /** What a rule has made, with its name. */
 type Made = Contribution & { readonly rule: string };
 
+function applyRules<Context extends RuleContext>(rules: readonly Rule<Context>[], context: Context): Made[] {
+  return rules.flatMap((rule) => [rule.apply(context)].flat().map((part) => ({ ...part, rule: rule.name })));
+}
+
 function planOf(
   context: RuleContext,
   made: readonly Made[],
   readerLines: readonly ReaderLine[],
   offers: readonly CheckOffer[],
 ): PlanBody {
-  const { cluster, options, groups, constraints } = context;
+  const { cluster, options, groups } = context;
   const { resources, orders } = withMigration(completeGroups(made), groups);
   const instances = groups.map(planInstance);
   const fatesByRule = made.flatMap(({ fates = [], rule }) => fates.map((fate) => ({ ...fate, rule })));
@@ -148,7 +148,7 @@ function planOf(
     instances,
     properties: gathered(made, 'properties'),
     resources,
-    constraints: distinctRuleIds(constraints, resources),
+    constraints: distinctRuleIds(gathered(made, 'constraints'), resources),
     colocations: gathered(made, 'colocations'),
     orders: [...gathered(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),

@@ -269,3 +269,7 @@ export function filesOfAgent(agent: string): PlanFile[] {
   const name = /^ocf:kp2pcm:(.+)$/.exec(agent)?.[1];
   return name ? agentFiles(name as AgentName) : [];
 }
+
+export function intervalWord(milliseconds: number): string {
+  return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
+}

@@ -1,6 +1,6 @@
 import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
 import { type Fate, type FateInWords, type FateKind, fateKinds, type PlanBody } from '../plan/plan.ts';
-import { checkerFilePath } from './lvs/checker-unit.ts';
+import { checkerFilePath } from './checker-unit.ts';
 
 /** The entry of the table below for a notify script. */
 const notifyScript = (when: string, also = 'approximate manual') =>

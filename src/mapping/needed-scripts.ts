@@ -3,7 +3,7 @@ import { scriptFileOf, serverScripts, startedFiles } from '../keepalived/trackin
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, placeOf } from '../plan/plan.ts';
 import { fatesOf, globalLines } from './contribution.ts';
-import { fifosOf, ownersToTell } from './notify/notify-owners.ts';
+import { fifosOf, ownersToTell } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
 /** The files that checks, notify scripts and readers of FIFOs start on each node: the plan contains none of them. */

@@ -2,10 +2,10 @@ import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { ElementIds } from '../plan/element-ids.ts';
 import type { Constraint } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
-import type { MovingGroup } from './addresses/moving-group.ts';
 import type { Contribution } from './contribution.ts';
-import type { SettledServices } from './services/settled-services.ts';
-import type { Checks } from './tracking/tracking.ts';
+import type { MovingGroup } from './model/moving-group.ts';
+import type { SettledServices } from './model/settled-services.ts';
+import type { Checks } from './model/tracking.ts';
 
 /** What every rule may read. */
 export interface RuleContext {
@@ -19,14 +19,22 @@ export interface RuleContext {
   readonly emptied: readonly MovingGroup[];
   readonly checks: Checks;
   readonly services: SettledServices;
-  /** Those of the rules before it in the list. */
+}
+
+/** The context of a rule of the second stage, which also needs to know where each group may run. */
+export interface PlacementContext extends RuleContext {
+  /** All location constraints that the rules of the first stage have created. */
   readonly constraints: readonly Constraint[];
 }
 
 /** One sentence "X becomes Y". */
-export interface Rule {
+export interface Rule<Context extends RuleContext = RuleContext> {
   readonly name: string;
   readonly sentence: string;
   /** One contribution, or several that are merged. */
-  apply(context: RuleContext): Contribution | readonly Contribution[];
+  readonly apply: (context: Context) => Contribution | readonly Contribution[];
+}
+
+export function isFenced({ options }: RuleContext): boolean {
+  return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
 }

@@ -1,7 +1,7 @@
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { formatIpAddress, isMulticast } from '../../keepalived/words/ip-address.ts';
 import { migratingAgent } from '../../plan/contents.ts';
-import type { MovingGroup } from './moving-group.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
 
 export const distributionAgent = 'ocf:heartbeat:IPaddr2';
 

@@ -3,8 +3,8 @@ import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { fatesOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
-import type { MovingAddress, MovingGroup } from './moving-group.ts';
 
 /** The default of IPaddr2, which is Keepalived's too (resource-agents 4.7 to 4.16). The kp2pcm agent has the same. */
 const usualCount = 5;

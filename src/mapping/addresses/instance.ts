@@ -19,9 +19,9 @@ import {
   type RuleFate,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { partialExample, trackingOf } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { partialExample, trackingOf } from '../tracking/tracking.ts';
-import type { MovingGroup } from './moving-group.ts';
 
 const name = 'instance';
 

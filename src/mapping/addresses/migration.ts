@@ -1,6 +1,6 @@
 import { ableToMigrate, migratingAgent } from '../../plan/contents.ts';
 import type { Order, Primitive, Resource } from '../../plan/plan.ts';
-import type { MovingGroup } from './moving-group.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
  * Marks what migrates: it is on the new node before it leaves the old one. What stands behind a member that cannot is stopped

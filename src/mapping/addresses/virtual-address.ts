@@ -19,12 +19,12 @@ import {
   type RuleFate,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
+import { scoresOf } from '../model/scores.ts';
 import { withDefaultParameters } from '../node-parameters.ts';
-import { scoresOf } from '../placement/scores.ts';
 import type { Rule } from '../rule.ts';
 import { agentOfAddress, refusedOption } from './address-agent.ts';
 import { announcementAttributes } from './announcement.ts';
-import type { MovingAddress, MovingGroup } from './moving-group.ts';
 
 /** The sentences about options that need no parameter: nothing is lost without one. */
 function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {

@@ -3,8 +3,8 @@ import { ElementIds } from '../../plan/element-ids.ts';
 import { restMs, schedulerPauseMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { AgentProfile, Downtime } from '../../plan/plan.ts';
 import { agentOfAddress, distributionAgent } from '../addresses/address-agent.ts';
-import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
 import { joinAddresses } from '../addresses/virtual-address.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { RuleContext } from '../rule.ts';
 
 /** Upper estimates of what the agents take for one resource. `npm run cluster:prove -- profiles` measures the real times. */

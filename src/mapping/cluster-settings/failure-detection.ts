@@ -5,15 +5,15 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { isPlain } from '../addresses/virtual-address.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { isFenced } from '../rule.ts';
 import { estimateDowntime, nodeFailureMs } from './downtime.ts';
-import { isFenced } from './fencing-and-quorum.ts';
 import { warnOfStandardProfile } from './profile-warnings.ts';
 
 const name = 'failure-detection';

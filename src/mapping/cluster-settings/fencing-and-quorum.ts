@@ -7,9 +7,10 @@ import { attributesOf } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
 import { type Contribution, originOf, placesOf, primitive } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { scoresOf } from '../placement/scores.ts';
+import { holdsData } from '../model/placed-service.ts';
+import { scoresOf } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { holdsData } from '../services/placed-service.ts';
+import { isFenced } from '../rule.ts';
 import { overruled } from './transport.ts';
 
 const rule = 'fencing';
@@ -222,10 +223,6 @@ function ignoredWithFencing(at: Span | undefined): Diagnostic {
 }
 
 type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
-
-export function isFenced({ options }: RuleContext): boolean {
-  return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
-}
 
 function policyFor(context: RuleContext): Choice {
   const { cluster, options } = context;

@@ -1,10 +1,9 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { secondsInWords } from '../../plan/failover-time.ts';
 import type { Downtime } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
-
+import type { MovingGroup } from '../model/moving-group.ts';
+import { trackingOf } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { trackingOf } from '../tracking/tracking.ts';
 import { nodeFailureMs, plannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 

@@ -11,8 +11,8 @@ import {
   type RuleFate,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { runsWith } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
-import { runsWith } from '../services/service-resources.ts';
 import { checkScriptPath, type Loss, ldirectordFiles, quorumScriptPath } from './ldirectord-files.ts';
 import { checkerSettings } from './virtual-server.ts';
 

@@ -12,6 +12,7 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
+import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
   type Contribution,
   carriedByHand,
@@ -25,7 +26,6 @@ import {
 import { defaultFateOf, isCheckerSetting } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from './checker-unit.ts';
 
 const name = 'virtual-server';
 

@@ -4,11 +4,11 @@ import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
-import type { MovingAddress, MovingGroup } from '../addresses/moving-group.ts';
 import { clonedOn, fatesOf, globalLines, originOf, primitive, type RuleFate } from '../contribution.ts';
+import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
+import { startsAfter } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { nodeWords } from '../script-arguments.ts';
-import { startsAfter } from '../services/service-resources.ts';
 
 /** A setting of instances that a clone applies on every node, active or not. */
 interface HostSetting {

@@ -13,7 +13,6 @@ import type {
 } from '../../keepalived/routing/routing-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { bitsOf, formatIpAddress, type IpAddress, type Network } from '../../keepalived/words/ip-address.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import {
   type Contribution,
   carriedByHand,
@@ -22,6 +21,7 @@ import {
   originOf,
   primitive,
 } from '../contribution.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 

@@ -3,7 +3,6 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
-import type { MovingGroup, MovingVmac } from '../addresses/moving-group.ts';
 import {
   fatesInWords,
   fatesOf,
@@ -15,6 +14,7 @@ import {
 } from '../contribution.ts';
 import { defaultFateOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingGroup, MovingVmac } from '../model/moving-group.ts';
 import { withDefaultParameters } from '../node-parameters.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 

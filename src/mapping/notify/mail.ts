@@ -14,9 +14,9 @@ import { isCarried } from '../carried-values.ts';
 import { fatesInWords, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+import { type NotifyOwner, notifyOwners } from '../model/notify-owners.ts';
+import type { PlacementContext, Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
-import { type NotifyOwner, notifyOwners } from './notify-owners.ts';
 
 type MailRecipient = ReturnType<typeof recipientsOf>[number];
 
@@ -143,7 +143,7 @@ const alertFile: PlanFile = {
 
 const name = 'mail';
 
-export const mail: Rule = {
+export const mail: Rule<PlacementContext> = {
   name,
   sentence:
     'smtp_alert becomes an alert that sends the mail; without smtp_alert the mail settings are not needed',
@@ -178,7 +178,7 @@ export const mail: Rule = {
 };
 
 function buildAlert(
-  { ids, constraints }: RuleContext,
+  { ids, constraints }: PlacementContext,
   owners: readonly NotifyOwner[],
   configurations: readonly NodeConfiguration[],
   { recipients, options: ofNodes }: MailAcrossNodes,
@@ -208,7 +208,7 @@ function buildAlert(
   };
 }
 
-function faultWords(owners: readonly NotifyOwner[], constraints: RuleContext['constraints']): string[] {
+function faultWords(owners: readonly NotifyOwner[], constraints: PlacementContext['constraints']): string[] {
   return [...new Set(owners.map(({ group }) => group))].flatMap(({ id, addresses }) =>
     constraints.flatMap((rule) =>
       rule.resource === id && rule.kind === 'rule' && rule.score === '-INFINITY' && rule.node === undefined

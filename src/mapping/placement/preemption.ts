@@ -3,13 +3,13 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn, type MemberOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, clonedOn, fatesOf, originOf, primitive } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { Rule, RuleContext } from '../rule.ts';
-import { startsAfter } from '../services/service-resources.ts';
-import { adjustmentOn, trackingOf } from '../tracking/tracking.ts';
-import { basesOf, scoresOf, stays, takingAtStart, waitsOf } from './scores.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { basesOf, scoresOf, stays, takingAtStart, waitsOf } from '../model/scores.ts';
+import { adjustmentOn, trackingOf } from '../model/tracking.ts';
+import { startsAfter } from '../ordering.ts';
+import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
 export const preemption: Rule = {
   name: 'preemption',
@@ -133,7 +133,7 @@ type Waits = ReturnType<typeof waitsOf>;
 
 const name = 'preempt-delay';
 
-export const preemptDelay: Rule = {
+export const preemptDelay: Rule<PlacementContext> = {
   name,
   sentence:
     'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers its score',
@@ -147,7 +147,7 @@ export const preemptDelay: Rule = {
 };
 
 /** Nodes with the same delay and the same rules that exclude them share an agent. */
-function wait(group: MovingGroup, waits: Waits, context: RuleContext): Contribution[] {
+function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Contribution[] {
   const { id, source } = group;
   const { cluster, ids } = context;
   const lines = configuredIn(source).map(({ preemptDelayMs }) => preemptDelayMs.from);

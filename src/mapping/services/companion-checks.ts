@@ -7,9 +7,9 @@ import type { Service } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import { addressKey, parseIpAddress } from '../../keepalived/words/ip-address.ts';
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
-import { groupNamed } from './companion-names.ts';
-import { dataAgents, sharedTypes, systemdUnit } from './placed-service.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { groupNamed } from '../model/named-groups.ts';
+import { dataAgents, sharedTypes, systemdUnit } from '../model/placed-service.ts';
 import { buildResources, fsidsTwice } from './service-resources.ts';
 
 /**

@@ -6,23 +6,9 @@ import { companionFindings } from '../../companion/findings.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
-import { trackingOf } from '../tracking/tracking.ts';
-
-/** The group that an instance, or a sync group, has become. */
-export function groupNamed(groups: readonly MovingGroup[], name: string): MovingGroup | undefined {
-  return (
-    groups.find(({ source }) => source.name === name) ??
-    groups.find(({ source }) => source.instances.some((instance) => instance.name === name))
-  );
-}
-
-/** What needs a service, by the groups that its instances have become. */
-export function neededByGroup(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]) {
-  return [...groupedBy(neededBy, ({ instance }) => groupNamed(groups, instance.value))].flatMap(
-    ([group, needed]) => (group ? [{ group, needed }] : []),
-  );
-}
+import type { MovingGroup } from '../model/moving-group.ts';
+import { neededByGroup } from '../model/named-groups.ts';
+import { trackingOf } from '../model/tracking.ts';
 
 /** Names in the companion file that do not exist, and names that are used twice. */
 export function checkNames(

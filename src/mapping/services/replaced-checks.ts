@@ -3,15 +3,15 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { type FateInWords, fateInWords } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { serviceInWords } from '../model/placed-service.ts';
+import { type AskedService, keyOf, type SettledServices, scriptFilesOf } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
 import { entryLineFates, fatesOfDefinition } from '../tracking/check-rule.ts';
 import { circlesIn } from './companion-checks.ts';
-import { serviceInWords } from './placed-service.ts';
 import { colocationsWith, runService } from './service.ts';
-import { type AskedService, keyOf, type SettledServices, scriptFilesOf } from './settled-services.ts';
 
 interface ServiceWords {
   readonly id: string;

@@ -4,14 +4,14 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { ActingScript, NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
 import { lineOf, type ManualStep } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, fatesOf, nodesInWords, placesOf, type RuleFate } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { type PlacedService, serviceInWords } from '../model/placed-service.ts';
+import { type CalledService, scriptsOf } from '../model/settled-services.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { type PlacedService, serviceInWords } from './placed-service.ts';
 import { runService } from './service.ts';
 import { buildResources } from './service-resources.ts';
-import { type CalledService, scriptsOf } from './settled-services.ts';
 import { reportStorage } from './storage-messages.ts';
 
 const name = 'notified-service';

@@ -1,12 +1,12 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
-import { isFenced } from '../cluster-settings/fencing-and-quorum.ts';
 import { type Contribution, fatesOf } from '../contribution.ts';
+import { findStorage, isSamePath } from '../model/found-storage.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { filesystemOf, type StorageScript } from '../model/storage-scripts.ts';
 import type { RuleContext } from '../rule.ts';
-import { findStorage, isSamePath } from './found-storage.ts';
+import { isFenced } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
-import { filesystemOf, type StorageScript } from './storage-scripts.ts';
 
 /** Reports disks and NFS servers that the scripts manage, and gives outcomes to the scripts that services replace. */
 export function reportStorage(context: RuleContext): Contribution {

@@ -11,16 +11,11 @@ import type {
 } from '../../keepalived/tracking/tracked-objects.ts';
 import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { type Contribution, fatesOf, originOf, retriedAfterFailure } from '../contribution.ts';
 import { wayOutOf } from '../default-fates.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { basesOf } from '../placement/scores.ts';
-import type { Rule } from '../rule.ts';
-import { joinArguments } from '../script-arguments.ts';
-import { formatUmask } from '../script-umask.ts';
-import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
-import { linkChecks, trackInterface } from './link-checks.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import { basesOf } from '../model/scores.ts';
 import {
   type Checks,
   checkKeyOf,
@@ -30,7 +25,12 @@ import {
   type TrackEffect,
   trackingOf,
   type Variant,
-} from './tracking.ts';
+} from '../model/tracking.ts';
+import type { PlacementContext, Rule } from '../rule.ts';
+import { joinArguments } from '../script-arguments.ts';
+import { formatUmask } from '../script-umask.ts';
+import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
+import { linkChecks, trackInterface } from './link-checks.ts';
 
 const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
 const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
@@ -412,7 +412,7 @@ const name = 'first-report';
  * With weight 0 Keepalived waits for the first success, and with any other weight for three advert intervals, in which most
  * checks have reported. Pacemaker would move the group before the agents have started.
  */
-export const firstReport: Rule = {
+export const firstReport: Rule<PlacementContext> = {
   name,
   sentence:
     'until all its checks have reported, a node that has just started does not take a group from another node',

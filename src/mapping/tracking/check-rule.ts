@@ -5,7 +5,6 @@ import type { TrackedKind } from '../../keepalived/election.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import {
   clonedOn,
   fatesInWords,
@@ -16,7 +15,7 @@ import {
   type RuleFate,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { Rule, RuleContext } from '../rule.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
 import {
   checkKeyOf,
   conditionOf,
@@ -28,7 +27,8 @@ import {
   type TrackEffect,
   trackingOf,
   type Variant,
-} from './tracking.ts';
+} from '../model/tracking.ts';
+import type { Rule, RuleContext } from '../rule.ts';
 
 /** The fate of a block that defines a tracked object, and of its lines by their keywords; a reason alone means equivalent. */
 type DefinitionFate = FateInWords & {

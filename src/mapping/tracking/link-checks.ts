@@ -2,10 +2,10 @@ import { agentText, watcherPath } from '../../../templates/agents/index.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
 import { fatesOf, retriedAfterFailure } from '../contribution.ts';
+import type { Definition } from '../model/tracking.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
 import { type CheckKind, checkRule } from './check-rule.ts';
-import type { Definition } from './tracking.ts';
 
 /** Each run of ethmonitor costs about 0.1 s of processor time. With this interval a VIP moves within 5 s of a link failure. */
 const linkIntervalS = 3;

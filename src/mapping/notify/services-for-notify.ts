@@ -1,9 +1,9 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { originOf } from '../contribution.ts';
-import { startsAfter } from './service-resources.ts';
-import type { AskedService, SettledServices } from './settled-services.ts';
+import type { MovingGroup } from '../model/moving-group.ts';
+import type { AskedService, SettledServices } from '../model/settled-services.ts';
+import { startsAfter } from '../ordering.ts';
 
 /**
  * Lets the notify agent of a group derive FAULT and the priority from the clones that replace the group's checks.

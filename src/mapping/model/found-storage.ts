@@ -3,10 +3,10 @@ import type { MountEntry, NodeStorage } from '../../keepalived/node-configuratio
 import { findAskedUnit } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
-import { notifyOwners } from '../notify/notify-owners.ts';
-import { trackingOf } from '../tracking/tracking.ts';
+import { isRun, type MovingGroup } from './moving-group.ts';
+import { notifyOwners } from './notify-owners.ts';
 import { sharedTypes } from './placed-service.ts';
+import { trackingOf } from './tracking.ts';
 
 /** The disks and the NFS server that the scripts of a group manage with Keepalived. */
 export type FoundStorage = ReturnType<typeof findStorage>;

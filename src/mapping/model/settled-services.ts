@@ -16,9 +16,11 @@ import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
-import { originOf } from '../contribution.ts';
-import { notifyOwners, ownersToTell } from '../notify/notify-owners.ts';
+import { intervalWord, originOf } from '../contribution.ts';
+import { isRun, type MovingGroup } from './moving-group.ts';
+import { notifyOwners, ownersToTell } from './notify-owners.ts';
+import { foundUnit, type PlacedService, placeOf, placeService } from './placed-service.ts';
+import { findStorageScripts } from './storage-scripts.ts';
 import {
   type Checks,
   configuredNodes,
@@ -26,10 +28,7 @@ import {
   rulesPerNode,
   type TrackEffect,
   trackingOf,
-} from '../tracking/tracking.ts';
-import { foundUnit, type PlacedService, placeOf, placeService } from './placed-service.ts';
-import { intervalWord } from './service-resources.ts';
-import { findStorageScripts } from './storage-scripts.ts';
+} from './tracking.ts';
 
 /** A vrrp_script or vrrp_track_process, and what it checks. */
 type Asking = ReturnType<typeof askingChecks>[number];

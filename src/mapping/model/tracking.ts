@@ -13,7 +13,7 @@ import type {
 import type { BfdInstance, TrackedFile, TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { LocationRule } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
+import type { MovingGroup } from './moving-group.ts';
 
 /** A tracked object by its name, with the block that defines it; an interface has none. */
 export interface Definition {

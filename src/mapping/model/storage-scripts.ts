@@ -1,8 +1,8 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountedFilesystem } from '../../companion/services.ts';
 import type { NotifyScript, StorageCommand } from '../../keepalived/node-configuration.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { findStorage, isSamePath } from './found-storage.ts';
+import type { MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
 
 /** A notify script that does nothing but the work of the storage services in its group. */

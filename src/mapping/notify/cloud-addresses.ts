@@ -4,8 +4,8 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type Contribution, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import type { NotifyOwner } from '../notify/notify-owners.ts';
-import { isRun } from './moving-group.ts';
+import { isRun } from '../model/moving-group.ts';
+import type { NotifyOwner } from '../model/notify-owners.ts';
 
 /** The call of a cloud's command line tool that moves an address or a route, and the agent that does it in Pacemaker. */
 interface CloudCall {

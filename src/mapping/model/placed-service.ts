@@ -2,10 +2,10 @@ import { type Diagnostic, report, type Span } from '../../../grammar/source/diag
 import type { NeededBy, Service } from '../../companion/services.ts';
 import { unitsOfAgent } from '../../keepalived/services/service-idioms.ts';
 import type { Origin, PlanBody } from '../../plan/plan.ts';
-import type { MovingGroup } from '../addresses/moving-group.ts';
 import { spanOfPlace } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { groupNamed, neededByGroup } from './companion-names.ts';
+import type { MovingGroup } from './moving-group.ts';
+import { groupNamed, neededByGroup } from './named-groups.ts';
 
 function unitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];

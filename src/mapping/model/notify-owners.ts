@@ -7,9 +7,9 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { isRun, type MovingGroup } from '../addresses/moving-group.ts';
 import { joinArguments, nodeWords } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
+import { isRun, type MovingGroup } from './moving-group.ts';
 
 /** What one node configures for an instance or a sync group: its notify scripts and mail. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {

@@ -1,0 +1,93 @@
+import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
+import type { PlanFile } from '../../plan/plan.ts';
+import { quoteForSystemd } from '../../shell/quote-text.ts';
+import { fatesOf, globalLines, type RuleFate } from '../contribution.ts';
+import type { Rule } from '../rule.ts';
+
+export const processScripts: Rule = {
+  name: 'process-scripts',
+  sentence:
+    'startup_script, shutdown_script and the delays after a start become commands of pacemaker’s unit in systemd',
+  apply({ cluster }) {
+    const { configurations, nodes } = cluster;
+    const own = configurations.flatMap((configuration) =>
+      dropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
+    );
+    const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
+    return {
+      // Once if every node of the cluster has the same.
+      files: isShared ? configurations.slice(0, 1).flatMap(dropIn) : own,
+      fates: cluster.configurations.flatMap((node) => [...processScriptFates(node), ...delayFates(node)]),
+    };
+  },
+};
+
+const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
+
+/** The start timeout of pacemaker.service, which includes the commands before the start. */
+const unitTimeoutSeconds = 60;
+
+/**
+ * Nodes may have different files, since startup scripts often differ. With a delay, Pacemaker itself starts
+ * later: the node is a member already, so the quorum does not wait for it, but no resource starts there.
+ */
+function dropIn({ globals }: NodeConfiguration): PlanFile[] {
+  const { startupScript, shutdownScript } = globals;
+  const delay = Math.ceil(globals.startupDelayMs.value / 1000);
+  const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
+  const remaining = `read -r up rest </proc/uptime; left=$((${afterBoot} - \${up%%.*})); [ "$left" -le 0 ] || exec /usr/bin/sleep "$left"`;
+  const commands = {
+    startup_script: startupScript && `ExecStartPre=-${commandLine(startupScript)}`,
+    vrrp_startup_delay: delay > 0 && `ExecStartPre=/usr/bin/sleep ${delay}`,
+    vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
+    shutdown_script: shutdownScript && `ExecStopPost=-${commandLine(shutdownScript)}`,
+  };
+  const given = Object.entries(commands).filter(([, command]) => command);
+  if (given.length === 0) return [];
+  const neededSeconds = (startupScript?.timeoutSeconds ?? 0) + delay + afterBoot;
+  const isLong = neededSeconds > unitTimeoutSeconds / 2;
+  const lines = [
+    ...(isLong ? [`TimeoutStartSec=${neededSeconds + unitTimeoutSeconds}`] : []),
+    ...given.map(([, command]) => command),
+  ];
+  const what = given
+    .map(([keyword]) => keyword)
+    .join(', ')
+    .replace(/, (?=\w+$)/, ' and ');
+  const content = [`# Keepalived's ${what}.`, '[Service]', ...lines, ''].join('\n');
+  const why = `replaces ${what} of Keepalived at Pacemaker's start and stop`;
+  return [{ path: dropInPath, mode: '0644', content, why }];
+}
+
+function delayFates({ globals }: NodeConfiguration): RuleFate[] {
+  const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) delays its start by the same time: meanwhile the node is a member of the cluster, but takes no address.`;
+  return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
+    value > 0
+      ? fatesOf([from], 'equivalent', reason)
+      : fatesOf([from], 'not-needed', 'There is nothing to wait for.'),
+  );
+}
+
+/** The leading `-` of the setting ignores failures of the script: Keepalived only logs them. */
+function commandLine(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
+  const { argv, user, timeoutSeconds } = script;
+  const account = user && [
+    ...['/usr/sbin/runuser', '-u', user.user],
+    ...(user.group === undefined ? [] : ['-g', user.group]),
+    '--',
+  ];
+  const words = [...(account ?? []), '/usr/bin/timeout', String(timeoutSeconds), ...argv];
+  return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
+}
+
+function processScriptFates(configuration: NodeConfiguration): RuleFate[] {
+  const { globals } = configuration;
+  return (['startup', 'shutdown'] as const).flatMap((when) => {
+    const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;
+    const timeouts = globalLines(configuration, `${when}_script_timeout`);
+    if (!script) return fatesOf(timeouts, 'not-needed', 'There is no script for this timeout.');
+    const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
+    const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) runs it ${moment}, limited by its timeout.`;
+    return fatesOf([script.from, ...timeouts], 'equivalent', reason);
+  });
+}
