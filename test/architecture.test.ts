@@ -268,9 +268,9 @@ const mappingLayers: readonly (readonly string[])[] = [
     'script-umask.ts',
   ],
   // What a rule returns, and the outcome of a line that no rule handles.
-  ['contribution.ts', 'default-fates.ts'],
+  ['contribution.ts', 'default-outcomes'],
   // The facts about groups, checks and services that are computed before any rule runs.
-  ['model', 'carried-values.ts', 'fates.ts'],
+  ['model', 'carried-values.ts', 'outcomes.ts'],
   ['rule.ts', 'ordering.ts'],
   // The rules, by subject.
   ['addresses', 'placement', 'tracking', 'network', 'notify', 'lvs', 'systemd', 'needed-scripts.ts'],

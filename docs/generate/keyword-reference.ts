@@ -15,7 +15,7 @@ import {
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { defaultFateOf, possibleFates } from '../../src/mapping/default-fates.ts';
+import { defaultOutcomeOf, listPossibleOutcomes } from '../../src/mapping/default-outcomes/index.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
 /** The tables of docs/keywords.md: one for each block, in the order of the language's own, and one for each kind of entry. */
@@ -112,12 +112,12 @@ function escaped(text: string): string {
 
 /** How a keyword is translated, with the name of its note. */
 function outcomeCell(path: readonly string[]): string {
-  return `${possibleFates(path).join(', ')} (${noteName(noteOf(path))})`;
+  return `${listPossibleOutcomes(path).join(', ')} (${noteName(noteOf(path))})`;
 }
 
 /** The reason and the workaround of an outcome. */
 function noteOf(path: readonly string[]): string {
-  const { reason, wayOut } = defaultFateOf(path);
+  const { reason, wayOut } = defaultOutcomeOf(path);
   return wayOut === undefined ? reason : `${reason} **Workaround:** ${wayOut}`;
 }
 

@@ -21,7 +21,7 @@ import {
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { defaultFateOf, possibleFates } from '../mapping/default-fates.ts';
+import { defaultOutcomeOf, listPossibleOutcomes } from '../mapping/default-outcomes/index.ts';
 import { wrapText } from './escaped-text.ts';
 
 const columns = 92;
@@ -115,9 +115,9 @@ function entryLines({ form, tokens, unknownWord, notes }: EntryShape): string[] 
 
 function inPacemaker(path: readonly string[], { until }: DirectiveSpec): string[] {
   if (until !== undefined) return [];
-  const { reason, wayOut } = defaultFateOf(path);
+  const { reason, wayOut } = defaultOutcomeOf(path);
   const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
-  const ends = possibleFates(path)
+  const ends = listPossibleOutcomes(path)
     .join(', ')
     .replace(/, ([^,]+)$/, ' or $1, as the case may be');
   return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => indented(text))];

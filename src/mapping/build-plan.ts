@@ -26,14 +26,14 @@ import { uncarriedValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import { agentFilesFor, type Contribution, leftToDo, memberPlaces, spanOfPlace } from './contribution.ts';
-import { withPlanNames } from './default-fates.ts';
-import { settleFates } from './fates.ts';
+import { pickExampleNames } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
 import { type MovingGroup, nameGroups } from './model/moving-group.ts';
 import { unitsWithoutProcess } from './model/placed-service.ts';
 import { scoresOf, stays } from './model/scores.ts';
 import { offersFor, settleServices } from './model/settled-services.ts';
 import { neededScripts } from './needed-scripts.ts';
+import { defaultRuleName, settleFates } from './outcomes.ts';
 import { chooseProfile } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
@@ -133,8 +133,8 @@ function planOf(
   const { resources, orders } = withMigration(completeGroups(made), groups);
   const instances = groups.map(planInstance);
   const fatesByRule = made.flatMap(({ fates = [], rule }) => fates.map((fate) => ({ ...fate, rule })));
-  const settled = settleFates(cluster.configurations, readerLines, fatesByRule);
-  const fates = withPlanNames(settled, { instances, resources });
+  const names = pickExampleNames({ instances, resources });
+  const fates = settleFates(cluster.configurations, readerLines, fatesByRule, names);
   const balancers = gathered(made, 'balancers');
   const followed = gathered(made, 'followed');
   const scripts = neededScripts(context);
@@ -277,7 +277,7 @@ function planInstance(group: MovingGroup): PlanInstance {
 
 /** Manual steps of the default fates, one for each reason. */
 function manualStepsOf(fates: readonly Fate[]): ManualStep[] {
-  const left = fates.filter(({ fate, rule }) => fate === 'manual' && rule === 'disposition');
+  const left = fates.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
   const byInstruction = groupedBy(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
   return [...byInstruction].map(([instruction, found]) => {
     const [first = '', ...others] = new Set(found.map(({ path }) => path));

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
-import { defaultFateOf } from '../../src/mapping/default-fates.ts';
+import { defaultOutcomeOf } from '../../src/mapping/default-outcomes/index.ts';
 import type { NeededScript, Plan, Primitive } from '../../src/plan/plan.ts';
 import { planOf } from '../docs/fixture-plans.ts';
 import { samplePlans } from './sample-plans.ts';
@@ -119,7 +119,7 @@ esac\n`,
 });
 
 it('preflight says what explain says of vrf where Corosync gets an address in one, before there is a cluster', () => {
-  const { reason: sentences, wayOut: workaround = '' } = defaultFateOf(['vrrp_instance', 'vrf']);
+  const { reason: sentences, wayOut: workaround = '' } = defaultOutcomeOf(['vrrp_instance', 'vrf']);
   const reason = sentences.replace(/^.*?\. /, '');
   const world = worldOf(() => ({}));
   const [links] = /(?<=addr=)\S+/.exec(world.run('migrate.sh', ['--dry-run']).output) ?? [];

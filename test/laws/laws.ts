@@ -5,7 +5,7 @@ import { keywordsOf } from '../../docs/generate/keywords-of.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
 import { companionName } from '../../src/cli/inputs.ts';
 import { emitConfig } from '../../src/emit/config-document.ts';
-import { possibleFates } from '../../src/mapping/default-fates.ts';
+import { listPossibleOutcomes } from '../../src/mapping/default-outcomes/index.ts';
 import type { Place, Plan } from '../../src/plan/plan.ts';
 import { describeNodes } from '../../src/translate.ts';
 import type { Translation } from '../../src/translation.ts';
@@ -101,7 +101,7 @@ function missingPlaces(plan: Plan, sources: Translation['sources']): Place[] {
 function isUnnamed({ path, fate, rule, reason }: Plan['fates'][number]): boolean {
   const keywords = keywordsOf(path);
   if (!keywords || rule === 'reader' || fate === 'ignored' || fate === 'unknown') return false;
-  return !possibleFates(keywords).includes(fate) && !reason.startsWith('This cannot be written');
+  return !listPossibleOutcomes(keywords).includes(fate) && !reason.startsWith('This cannot be written');
 }
 
 function isExplained({ fate, reason, rule, wayOut }: Plan['fates'][number]): boolean {

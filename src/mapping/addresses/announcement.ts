@@ -2,7 +2,7 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { fatesOf, type RuleFate } from '../contribution.ts';
-import { wayOutOf } from '../default-fates.ts';
+import { defaultWorkaroundOf, genericNames } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
 
@@ -16,10 +16,10 @@ export const announcement: Rule = {
   apply({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    const wayOut = wayOutOf('vrrp_instance', 'garp_master_refresh').replace(
-      'vip-192.0.2.10',
-      example?.id ?? '',
-    );
+    const wayOut = defaultWorkaroundOf(['vrrp_instance', 'garp_master_refresh'], {
+      ...genericNames,
+      vipResource: example?.id ?? '',
+    });
     const own = groups.flatMap(({ source }) => configuredIn(source));
     const defaults = cluster.configurations.map(({ globals }) => globals);
     const first = [...own, ...defaults].flatMap((settings) => fatesOfLines(settings.announcement, wayOut));

@@ -7,7 +7,7 @@ import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/fai
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isPlain } from '../addresses/virtual-address.ts';
 import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
-import { wayOutOf } from '../default-fates.ts';
+import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { chooseProfile } from '../profile.ts';
@@ -131,7 +131,7 @@ function timerFates(
   ]);
   const reason = `Part of the time after which a node that does not respond is considered failed: now Corosync's token, ${tokenMs} ms for the whole cluster.`;
   return [
-    ...fatesOf(timers, fidelity, reason, wayOutOf('vrrp_instance', 'advert_int')),
+    ...fatesOf(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
     ...fatesOf(versions, 'not-needed', 'The version of the VRRP protocol, which the cluster does not use.'),
   ];
 }

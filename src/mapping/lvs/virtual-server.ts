@@ -23,7 +23,7 @@ import {
   placesOf,
   type RuleFate,
 } from '../contribution.ts';
-import { defaultFateOf, isCheckerSetting } from '../default-fates.ts';
+import { defaultOutcomeOf, isCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
@@ -70,7 +70,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
   const servers = virtualServers.map(({ directive }) => directive);
   const why = `balances ${count === 1 ? 'a service' : `${count} services`}, as before, whether or not the node holds the address`;
   const password = file.password ? [file.password] : [];
-  const { reason, wayOut } = defaultFateOf(['SSL', 'password']);
+  const { reason, wayOut } = defaultOutcomeOf(['SSL', 'password']);
   const leftOut = (line: BoundDirective, summary: string, detail: string, help: string) =>
     report(pacemakerFindings.leftOutOfCheckerFile, { summary, detail, at: line.directive.span, help });
   return {
@@ -143,7 +143,7 @@ function fatesFor(configuration: NodeConfiguration, file: CheckerFile): RuleFate
       'exact',
       `The line is in ${checkerFilePath}, unchanged: Keepalived continues to check.`,
     ),
-    ...fatesInWords([file.password], defaultFateOf(['SSL', 'password'])),
+    ...fatesInWords([file.password], defaultOutcomeOf(['SSL', 'password'])),
     ...fatesOf(
       file.unwritable,
       'manual',

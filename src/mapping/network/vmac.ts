@@ -12,7 +12,7 @@ import {
   primitive,
   type RuleFate,
 } from '../contribution.ts';
-import { defaultFateOf } from '../default-fates.ts';
+import { defaultOutcomeOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup, MovingVmac } from '../model/moving-group.ts';
 import { withDefaultParameters } from '../node-parameters.ts';
@@ -40,7 +40,7 @@ export const vmac: Rule = {
         // The rule for addresses handles an entry, and the default fate an ipvlan.
         ...fatesInWords(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
-          defaultFateOf(['vrrp_instance', 'use_vmac']),
+          defaultOutcomeOf(['vrrp_instance', 'use_vmac']),
         ),
       ],
       manualSteps: stepsFor(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),

@@ -12,7 +12,7 @@ import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isCarried } from '../carried-values.ts';
 import { fatesInWords, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
-import { wayOutOf } from '../default-fates.ts';
+import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { type NotifyOwner, notifyOwners } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
@@ -270,7 +270,7 @@ function sentFates(
     fate: 'approximate',
     reason:
       'Pacemaker’s alert “mail” sends the mail from the node where the group starts (MASTER) or stops (BACKUP, FAULT, Stopping), one for each recipient. It sends none about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
-    wayOut: wayOutOf('vrrp_instance', 'smtp_alert'),
+    wayOut: defaultWorkaroundOf(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
     ...alertLines(configuration).flatMap((line) =>

@@ -12,7 +12,7 @@ import type {
 import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import { type Contribution, fatesOf, originOf, retriedAfterFailure } from '../contribution.ts';
-import { wayOutOf } from '../default-fates.ts';
+import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { basesOf } from '../model/scores.ts';
@@ -214,7 +214,7 @@ const sessions: CheckKind<BfdInstance> = {
     const differs = {
       fate: 'approximate' as const,
       reason: `Pacemaker has no BFD. ${id} pings the neighbour each second and, by its settings, notices a failure within about 2 to 4 seconds; the session noticed it after ${session && detectionMs(session)} ms. Whether the neighbour forwards packets is not tested.`,
-      wayOut: wayOutOf('bfd_instance'),
+      wayOut: defaultWorkaroundOf(['bfd_instance']),
     };
     const pinged = `${id} pings this address; no BFD daemon needs to run there.`;
     return {

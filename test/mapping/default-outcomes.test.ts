@@ -1,10 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { defaultFateOf, defaultFatePaths, possibleFates } from '../../src/mapping/default-fates.ts';
+import {
+  defaultOutcomeOf,
+  defaultOutcomePaths,
+  listPossibleOutcomes,
+} from '../../src/mapping/default-outcomes/index.ts';
 import { isLoss } from '../../src/plan/plan.ts';
 import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
 
-const defaultFates = placedKeywords.map(({ path, spec }) => ({ path, spec, ...defaultFateOf(path) }));
-const unknown = defaultFateOf(['no_such_keyword']);
+const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({ path, spec, ...defaultOutcomeOf(path) }));
+const unknown = defaultOutcomeOf(['no_such_keyword']);
 
 /** Blocks whose keywords mean nothing to the cluster one by one, and go the way of the block. */
 const asOneBlock = [
@@ -20,31 +24,31 @@ const asOneBlock = [
   'vrrp_track_process',
 ];
 
-describe('defaultFateOf', () => {
+describe('defaultOutcomeOf', () => {
   it('has an outcome and a reason for every keyword of the language', () => {
-    expect(defaultFates).toHaveLength(knownPaths.length);
-    for (const { path, reason } of defaultFates) expect(reason, path.join('/')).not.toBe(unknown.reason);
+    expect(defaultOutcomes).toHaveLength(knownPaths.length);
+    for (const { path, reason } of defaultOutcomes) expect(reason, path.join('/')).not.toBe(unknown.reason);
   });
 
   it('speaks of each keyword by itself, outside the blocks that go one way as a whole', () => {
-    for (const { path, reason } of defaultFates) {
+    for (const { path, reason } of defaultOutcomes) {
       const parent = path.slice(0, -1);
       if (parent.length === 0 || asOneBlock.some((block) => path.join('/').startsWith(`${block}/`))) continue;
-      expect(reason, path.join('/')).not.toBe(defaultFateOf(parent).reason);
+      expect(reason, path.join('/')).not.toBe(defaultOutcomeOf(parent).reason);
     }
   });
 
   it('has an entry for nothing that is no keyword', () => {
-    expect(defaultFatePaths.filter((path) => !knownPaths.includes(path))).toEqual([]);
+    expect(defaultOutcomePaths.filter((path) => !knownPaths.includes(path))).toEqual([]);
   });
 
   it('has a workaround wherever something is lost or left to do, and only there', () => {
-    for (const { path, fate, wayOut } of defaultFates)
+    for (const { path, fate, wayOut } of defaultOutcomes)
       expect(wayOut !== undefined, path.join('/')).toBe(isLoss(fate));
   });
 
   it('speaks in single lines that end with a full stop and have no gap to be filled in', () => {
-    for (const { path, reason, wayOut } of defaultFates) {
+    for (const { path, reason, wayOut } of defaultOutcomes) {
       for (const text of [reason, wayOut ?? reason]) {
         expect(text, path.join('/')).toMatch(/^[A-Z][^\n\t]{20,}[^.]\.$/);
         expect(text, path.join('/')).not.toMatch(/TODO|FIXME|XXX|undefined|<[A-Za-z_]+>|\{\{|\s{2}| \.\.\./);
@@ -53,39 +57,43 @@ describe('defaultFateOf', () => {
   });
 
   it('closes every quotation of a command', () => {
-    for (const { path, reason, wayOut } of defaultFates) {
+    for (const { path, reason, wayOut } of defaultOutcomes) {
       expect(`${reason}${wayOut ?? ''}`.split('`').length % 2, path.join('/')).toBe(1);
     }
   });
 
   it('gives the same outcome to a keyword and to its other spelling', () => {
-    for (const { path, spec, fate } of defaultFates) {
+    for (const { path, spec, fate } of defaultOutcomes) {
       if (spec.aliasOf === undefined) continue;
       const other = [...path.slice(0, -1), spec.aliasOf];
-      expect(defaultFateOf(other).fate, path.join('/')).toBe(fate);
-      expect(possibleFates(other), path.join('/')).toEqual(possibleFates(path));
+      expect(defaultOutcomeOf(other).fate, path.join('/')).toBe(fate);
+      expect(listPossibleOutcomes(other), path.join('/')).toEqual(listPossibleOutcomes(path));
     }
   });
 
   it('lets an entry of a list go the way of the list', () => {
-    expect(defaultFateOf(['static_ipaddress', '10.0.0.5/24'])).toBe(defaultFateOf(['static_ipaddress']));
-    expect(defaultFateOf(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toBe(
-      defaultFateOf(['vrrp_instance', 'virtual_routes']),
+    expect(defaultOutcomeOf(['static_ipaddress', '10.0.0.5/24'])).toEqual(
+      defaultOutcomeOf(['static_ipaddress']),
+    );
+    expect(defaultOutcomeOf(['vrrp_instance', 'virtual_routes', 'default', 'via'])).toEqual(
+      defaultOutcomeOf(['vrrp_instance', 'virtual_routes']),
     );
   });
 
   it('lets a checker go the way of its virtual server', () => {
     const url = ['virtual_server', 'real_server', 'HTTP_GET', 'url', 'path'];
-    expect(defaultFateOf(url)).toBe(defaultFateOf(['virtual_server']));
-    expect(defaultFateOf(['virtual_server', 'ha_suspend'])).not.toBe(defaultFateOf(['virtual_server']));
+    expect(defaultOutcomeOf(url)).toEqual(defaultOutcomeOf(['virtual_server']));
+    expect(defaultOutcomeOf(['virtual_server', 'ha_suspend'])).not.toEqual(
+      defaultOutcomeOf(['virtual_server']),
+    );
   });
 
   it('has an answer for words that no object should know', () => {
     for (const word of ['constructor', '__proto__', '', 'toString']) {
-      expect(defaultFateOf([word])).toBe(unknown);
-      expect(defaultFateOf(['SSL', word])).toBe(defaultFateOf(['SSL']));
+      expect(defaultOutcomeOf([word])).toEqual(unknown);
+      expect(defaultOutcomeOf(['SSL', word])).toEqual(defaultOutcomeOf(['SSL']));
     }
-    expect(defaultFateOf([])).toBe(unknown);
+    expect(defaultOutcomeOf([])).toEqual(unknown);
   });
 
   it.each([
@@ -103,7 +111,7 @@ describe('defaultFateOf', () => {
     [['global_defs', 'vrrp_priority'], 'not-needed', 'Corosync'],
     [['global_defs', 'vrrp_garp_master_repeat'], 'equivalent', 'arp_count'],
   ] as const)('calls %j %s and says why', (path, fate, word) => {
-    expect(defaultFateOf(path).fate).toBe(fate);
-    expect(defaultFateOf(path).reason).toContain(word);
+    expect(defaultOutcomeOf(path).fate).toBe(fate);
+    expect(defaultOutcomeOf(path).reason).toContain(word);
   });
 });

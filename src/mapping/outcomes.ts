@@ -4,7 +4,11 @@ import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
 import { type Fate, type FateKind, isLoss, lineOf, placeOf } from '../plan/plan.ts';
 import type { RuleFate } from './contribution.ts';
-import { defaultFateOf } from './default-fates.ts';
+import type { ExampleNames } from './default-outcomes/entry.ts';
+import { defaultOutcomeOf } from './default-outcomes/index.ts';
+
+/** The `rule` that plan.json records for a default outcome. The value is part of the plan format. */
+export const defaultRuleName = 'disposition';
 
 /**
  * Gives every directive of the input exactly one fate. What Keepalived ignores or does not know needs no rule; then the
@@ -15,6 +19,7 @@ export function settleFates(
   configurations: readonly NodeConfiguration[],
   readerLines: readonly ReaderLine[],
   byRule: readonly (RuleFate & { readonly rule: string })[],
+  names: ExampleNames,
 ): Fate[] {
   const spoken = new Map<BoundDirective, RuleFate & { readonly rule: string }>();
   for (const fate of byRule) {
@@ -27,7 +32,7 @@ export function settleFates(
     if (!other) spoken.set(fate.directive, fate);
   }
   const settled = configurations.flatMap((configuration) =>
-    [...walkBound(configuration.directives)].map((bound) => settle(bound, configuration, spoken)),
+    [...walkBound(configuration.directives)].map((bound) => settle(bound, configuration, spoken, names)),
   );
   return mergeReadings([...settled, ...readerLines.map(readerFate)]);
 }
@@ -36,6 +41,7 @@ function settle(
   bound: BoundDirective,
   { ignored }: NodeConfiguration,
   spoken: ReadonlyMap<BoundDirective, RuleFate & { readonly rule: string }>,
+  names: ExampleNames,
 ): Fate {
   const common = { ...placeOf(bound.directive.span), path: bound.path };
   if (bound.verdict?.kind === 'unknown')
@@ -47,9 +53,9 @@ function settle(
     const { directive: _, ...words } = own;
     return { ...common, ...words };
   }
-  const defaultFate = defaultFateOf(bound.keywords);
+  const defaultFate = defaultOutcomeOf(bound.keywords, names);
   const words = isLoss(defaultFate.fate) && isBare(bound, ignored) ? bare : defaultFate;
-  return { ...common, ...words, rule: 'disposition' };
+  return { ...common, ...words, rule: defaultRuleName };
 }
 
 const bare = {

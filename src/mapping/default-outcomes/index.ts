@@ -1,0 +1,104 @@
+import { type FateInWords, type FateKind, fateInWords, fateKinds, type PlanBody } from '../../plan/plan.ts';
+import { addressOutcomes } from './addresses.ts';
+import { daemonOutcomes } from './daemon.ts';
+import { electionOutcomes } from './election.ts';
+import type { ExampleNames, OutcomeEntry } from './entry.ts';
+import { networkOutcomes } from './network.ts';
+import { notificationOutcomes } from './notifications.ts';
+import { trackingOutcomes } from './tracking.ts';
+import { checkerSettings, virtualServerOutcomes } from './virtual-servers.ts';
+
+const entries: readonly OutcomeEntry[] = [
+  ...addressOutcomes,
+  ...daemonOutcomes,
+  ...virtualServerOutcomes,
+  ...networkOutcomes,
+  ...notificationOutcomes,
+  ...electionOutcomes,
+  ...trackingOutcomes,
+];
+
+const unknownKeyword: OutcomeEntry = {
+  keywords: {},
+  kind: 'not-needed',
+  reason: 'Keepalived does not know this word and ignores it, so nothing is lost.',
+};
+
+/** The names that workarounds use where there is no plan, as in `explain` and the keyword reference. */
+export const genericNames: ExampleNames = {
+  vipResource: 'vip-192.0.2.10',
+  vip: '192.0.2.10',
+  interface: 'eth0',
+  group: 'VI_1',
+};
+
+/** The entry for each keyword path, such as `vrrp_instance/priority`. */
+const entriesByPath = new Map<string, OutcomeEntry>();
+for (const entry of entries) {
+  for (const [block, keywords] of Object.entries(entry.keywords))
+    for (const keyword of keywords)
+      entriesByPath.set(block === 'topLevel' ? keyword : `${block}/${keyword}`, entry);
+  for (const [path, otherKinds] of Object.entries(entry.otherKindsByPath ?? {}))
+    entriesByPath.set(path, { ...entry, otherKinds });
+}
+
+/** The paths of all keywords that have an entry of their own. */
+export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
+
+/**
+ * Returns the outcome of a line that no rule handles. A line without an entry of its own, such as an address in a list, gets
+ * the outcome of the block around it.
+ *
+ * @param path the keywords from the top level down to the line, such as `['vrrp_instance', 'garp_master_delay']`
+ */
+export function defaultOutcomeOf(path: readonly string[], names = genericNames): FateInWords {
+  const { kind, reason, workaround = '' } = findEntry(path);
+  return fateInWords(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
+}
+
+/** Returns the workaround of a keyword's default outcome, for rules that recommend the same. */
+export function defaultWorkaroundOf(path: readonly string[], names = genericNames): string {
+  return defaultOutcomeOf(path, names).wayOut ?? '';
+}
+
+/**
+ * Lists the outcomes that a line with this keyword can have, for `explain` and the manual. The list leaves out two general
+ * cases: Keepalived may ignore any line, and a line that cannot be written to the health checker's file is `manual`.
+ */
+export function listPossibleOutcomes(path: readonly string[]): readonly FateKind[] {
+  const entry = findEntry(path);
+  return fateKinds.filter((kind) => kind === entry.kind || entry.otherKinds?.includes(kind));
+}
+
+/** True if the keyword configures Keepalived's LVS health checker and is outside any virtual_server block. */
+export function isCheckerSetting(path: readonly string[]): boolean {
+  return findEntry(path).keywords === checkerSettings.keywords;
+}
+
+function findEntry(path: readonly string[]): OutcomeEntry {
+  for (let length = path.length; length > 0; length--) {
+    const entry = entriesByPath.get(path.slice(0, length).join('/'));
+    if (entry) return entry;
+  }
+  return unknownKeyword;
+}
+
+/** Picks a VIP, an interface and a group of the plan for the commands in workarounds. */
+export function pickExampleNames({
+  instances,
+  resources,
+}: Pick<PlanBody, 'instances' | 'resources'>): ExampleNames {
+  const addresses = instances.flatMap((instance) => instance.addresses);
+  const ipv4 = addresses.find(({ family }) => family === 'ipv4');
+  const address = ipv4 ?? addresses[0];
+  const link = resources
+    .filter((resource) => resource.kind === 'primitive')
+    .find(({ origin }) => origin.rule === 'track-interface');
+  return {
+    vipResource: address?.resource ?? genericNames.vipResource,
+    vip: ipv4?.address ?? genericNames.vip,
+    interface:
+      link?.attributes['interface'] ?? Object.values(address?.interfaces ?? {})[0] ?? genericNames.interface,
+    group: instances[0]?.group ?? genericNames.group,
+  };
+}
