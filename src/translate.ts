@@ -12,7 +12,7 @@ import { keepalivedFindings } from './keepalived/findings.ts';
 import { causes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
-import { idleNopreempt } from './mapping/model/scores.ts';
+import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { checksOfStandbys } from './mapping/services/standby-checks.ts';
 import { failoverFaults, faultsOnce } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';
@@ -38,7 +38,7 @@ export function translate(input: TranslateInput): Translation {
   const ofTheCluster = [...cluster.diagnostics, ...planned.diagnostics];
   if (body && !hasErrors([...diagnostics, ...ofTheCluster])) {
     const elections = electionGroups(cluster.value);
-    const idle = idleNopreempt(cluster.value);
+    const idle = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
     const refusals = isPlain ? refuseForPlainScripts(plan, ofTheCluster) : [];

@@ -12,7 +12,7 @@ import { nfsServerUnits } from '../keepalived/services/storage-commands.ts';
 import type { TrackedProcess } from '../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { type FoundStorage, findStorage } from '../mapping/model/found-storage.ts';
-import { type MovingGroup, nameGroups } from '../mapping/model/moving-group.ts';
+import { buildMovingGroups, type MovingGroup } from '../mapping/model/moving-group.ts';
 import {
   hasOneWeight,
   keyOf,
@@ -105,7 +105,9 @@ const width = 100;
  */
 export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
-  const groups = nameGroups(cluster, new ElementIds(), {}).filter(({ addresses }) => addresses.length > 0);
+  const groups = buildMovingGroups(cluster, new ElementIds(), {}).filter(
+    ({ addresses }) => addresses.length > 0,
+  );
   const mentioned = mentionedServices(cluster, groups);
   const storage = groups.map((group) => ({
     instance: group.source.name,

@@ -4,7 +4,7 @@ import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
 import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
 import { followingServices } from '../mapping/model/settled-services.ts';
-import { isRootsOwn } from '../mapping/needed-scripts.ts';
+import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
 import { nameAfterNodes } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
@@ -244,7 +244,7 @@ function quorumAndFencing(plan: Plan) {
 
 /** The fates of keywords name an example of a script: here it becomes one of this configuration. */
 function ownScript({ scripts = [] }: Plan): (text: string) => string {
-  const own = scripts.find(isRootsOwn)?.path;
+  const own = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (own === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => own);
 }

@@ -22,25 +22,31 @@ import type {
 import type { TranslateOptions } from '../translation.ts';
 import { withMigration } from './addresses/migration.ts';
 import { joinAddresses } from './addresses/virtual-address.ts';
-import { uncarriedValues } from './carried-values.ts';
+import { reportUnstorableValues } from './carried-values.ts';
 import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
-import { agentFilesFor, type Contribution, leftToDo, memberPlaces, spanOfPlace } from './contribution.ts';
+import {
+  type Contribution,
+  listAgentFilesForResources,
+  memberPlaces,
+  reportManualStep,
+  spanOfPlace,
+} from './contribution.ts';
 import { pickExampleNames } from './default-outcomes/index.ts';
 import { pacemakerFindings } from './findings.ts';
-import { type MovingGroup, nameGroups } from './model/moving-group.ts';
-import { unitsWithoutProcess } from './model/placed-service.ts';
-import { scoresOf, stays } from './model/scores.ts';
-import { offersFor, settleServices } from './model/settled-services.ts';
-import { neededScripts } from './needed-scripts.ts';
-import { defaultRuleName, settleFates } from './outcomes.ts';
+import { buildMovingGroups, type MovingGroup } from './model/moving-group.ts';
+import { reportUnitsWithoutProcess } from './model/placed-service.ts';
+import { computeNodeScores, decideStickiness } from './model/scores.ts';
+import { findCheckOffers, settleServices } from './model/settled-services.ts';
+import { findNeededScripts } from './needed-scripts.ts';
+import { decideOutcomes, defaultRuleName } from './outcomes.ts';
 import { chooseProfile } from './profile.ts';
 import type { Rule, RuleContext } from './rule.ts';
 import { firstStageRules, secondStageRules } from './rules.ts';
 import { checkLinks, checkServices } from './services/companion-checks.ts';
 import { checkNames } from './services/companion-names.ts';
-import { withFollowing } from './services/service.ts';
-import { nameChecks } from './tracking/check-kinds.ts';
+import { attachFollowedResource } from './services/service.ts';
+import { buildChecks } from './tracking/check-kinds.ts';
 
 /** Lines that a message names; the others have the same remedy. */
 const shownLines = 10;
@@ -82,8 +88,8 @@ export function buildPlan(
   options: TranslateOptions,
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
-  const named = nameGroups(cluster, ids, options).map((group) =>
-    withFollowing(joinAddresses(group, ids), options.companion),
+  const named = buildMovingGroups(cluster, ids, options).map((group) =>
+    attachFollowedResource(joinAddresses(group, ids), options.companion),
   );
   const groups = named.filter(
     ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
@@ -91,11 +97,11 @@ export function buildPlan(
   const emptied = named.filter((group) => !groups.includes(group));
   if (groups.length === 0)
     return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [nothingHeld(cluster)] };
-  const found = nameChecks(cluster, groups, ids, chooseProfile(options));
+  const found = buildChecks(cluster, groups, ids, chooseProfile(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
   const { checks, services } = settleServices(found, surroundings, manageServices ? ids : undefined);
-  const offers = manageServices ? [] : offersFor(found, surroundings);
+  const offers = manageServices ? [] : findCheckOffers(found, surroundings);
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
   const firstStage = applyRules(firstStageRules, context);
   const constraints = gathered(firstStage, 'constraints');
@@ -107,10 +113,10 @@ export function buildPlan(
       ...gathered(made, 'diagnostics'),
       ...(companion ? companionMessages(companion, context, value) : []),
       ...commandPasswords(cluster.configurations),
-      ...uncarriedValues(value),
-      ...unitsWithoutProcess(value),
+      ...reportUnstorableValues(value),
+      ...reportUnitsWithoutProcess(value),
       ...manualStepsOf(value.fates).map(({ title, instruction, from: [first] }) =>
-        leftToDo(title.replace('Carry over ', ''), instruction, spanOfPlace(first)),
+        reportManualStep(title.replace('Carry over ', ''), instruction, spanOfPlace(first)),
       ),
     ],
   };
@@ -132,12 +138,14 @@ function planOf(
   const { cluster, options, groups } = context;
   const { resources, orders } = withMigration(completeGroups(made), groups);
   const instances = groups.map(planInstance);
-  const fatesByRule = made.flatMap(({ fates = [], rule }) => fates.map((fate) => ({ ...fate, rule })));
+  const outcomesByRule = made.flatMap(({ outcomes = [], rule }) =>
+    outcomes.map((outcome) => ({ ...outcome, rule })),
+  );
   const names = pickExampleNames({ instances, resources });
-  const fates = settleFates(cluster.configurations, readerLines, fatesByRule, names);
+  const outcomes = decideOutcomes(cluster.configurations, readerLines, outcomesByRule, names);
   const balancers = gathered(made, 'balancers');
   const followed = gathered(made, 'followed');
-  const scripts = neededScripts(context);
+  const scripts = findNeededScripts(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
@@ -159,8 +167,8 @@ function planOf(
     secrets: gathered(made, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     files: filesOf(made),
-    manualSteps: [...gathered(made, 'manualSteps'), ...manualStepsOf(fates)],
-    fates,
+    manualSteps: [...gathered(made, 'manualSteps'), ...manualStepsOf(outcomes)],
+    fates: outcomes,
   };
 }
 
@@ -187,7 +195,10 @@ function companionMessages(
 
 /** Each agent once. */
 function filesOf(made: readonly Contribution[]): PlanFile[] {
-  const files = made.flatMap(({ resources = [], files: own = [] }) => [...agentFilesFor(resources), ...own]);
+  const files = made.flatMap(({ resources = [], files: own = [] }) => [
+    ...listAgentFilesForResources(resources),
+    ...own,
+  ]);
   return [...new Map(files.map((file) => [`${file.node}:${file.path}`, file])).values()];
 }
 
@@ -264,20 +275,20 @@ function planInstance(group: MovingGroup): PlanInstance {
       ...(leaves && { leaves }),
       ...(byInterface && { byInterface }),
     })),
-    nodes: scoresOf(group).map(({ node, score, priority, instance }) => ({
+    nodes: computeNodeScores(group).map(({ node, score, priority, instance }) => ({
       node,
       score,
       ...(priority !== undefined && { priority }),
       ...(instance && { state: instance.state.value, nopreempt: !instance.preempts.value }),
     })),
-    preempts: !stays(group).sticky,
+    preempts: !decideStickiness(group).sticky,
     failoverMs: keepalivedFailoverMs(group),
   };
 }
 
-/** Manual steps of the default fates, one for each reason. */
-function manualStepsOf(fates: readonly Fate[]): ManualStep[] {
-  const left = fates.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
+/** Manual steps of the default outcomes, one for each reason. */
+function manualStepsOf(outcomes: readonly Fate[]): ManualStep[] {
+  const left = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
   const byInstruction = groupedBy(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
   return [...byInstruction].map(([instruction, found]) => {
     const [first = '', ...others] = new Set(found.map(({ path }) => path));

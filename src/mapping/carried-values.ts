@@ -14,7 +14,7 @@ export function isCarried(text: string): boolean {
 }
 
 /** Values of a plan that Pacemaker's tools would change, or that break the configuration: then nothing is written. */
-export function uncarriedValues({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
+export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
   const isLost = (owner: string, name: string, value: string) => {
     // A text equal to the placeholder of another secret would be replaced by it.

@@ -23,7 +23,7 @@ import {
 } from '../plan/plan.ts';
 import { pacemakerFindings } from './findings.ts';
 
-export type RuleFate = FateInWords & { readonly directive: BoundDirective };
+export type RuleOutcome = FateInWords & { readonly directive: BoundDirective };
 
 /**
  * The place of a member in its group, which starts them in this order and stops them in reverse: what must be
@@ -66,12 +66,12 @@ export interface Contribution extends Partial<PlanLists> {
   readonly cluster?: Partial<Omit<ClusterSettings, 'origins'>> & {
     readonly origins?: Partial<ClusterSettings['origins']>;
   };
-  readonly fates?: readonly RuleFate[];
+  readonly outcomes?: readonly RuleOutcome[];
   readonly diagnostics?: readonly Diagnostic[];
 }
 
 /** The lines with these keywords in the global_defs of a node. */
-export function globalLines(
+export function findGlobalLines(
   { directives }: Pick<NodeConfiguration, 'directives'>,
   ...keywords: readonly string[]
 ): BoundDirective[] {
@@ -92,24 +92,24 @@ export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]
   return [...new Map(places.map((place) => [Object.values(place).join(':'), place])).values()];
 }
 
-/** Makes the fates of several directives with one reason. A kind that may be a loss needs a workaround. */
-export function fatesOf<Kind extends FateKind>(
+/** Makes the outcomes of several directives with one reason. A kind that may be a loss needs a workaround. */
+export function assignOutcome<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
-  fate: Kind,
+  kind: Kind,
   reason: string,
   ...[wayOut = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
-): RuleFate[] {
-  return fatesInWords(directives, fateInWords(fate, reason, wayOut));
+): RuleOutcome[] {
+  return attachOutcome(directives, fateInWords(kind, reason, wayOut));
 }
 
-export function fatesInWords(
+export function attachOutcome(
   directives: readonly (BoundDirective | undefined)[],
   words: FateInWords,
-): RuleFate[] {
+): RuleOutcome[] {
   return directives.flatMap((directive) => (directive ? [{ ...words, directive }] : []));
 }
 
-export function originOf(
+export function createOrigin(
   rule: string,
   fidelity: Origin['fidelity'],
   why: string,
@@ -118,8 +118,8 @@ export function originOf(
   return { rule, fidelity, why, from: placesOf(sources) };
 }
 
-/** Lines that the administrator carries over before the migration: a manual step, a warning, and the fates of the lines and their blocks. */
-export function carriedByHand(
+/** Lines that the administrator carries over before the migration: a manual step, a warning, and the outcomes of the lines and their blocks. */
+export function requireManualStep(
   title: string,
   from: readonly [BoundDirective, ...BoundDirective[]],
   reason: string,
@@ -127,14 +127,14 @@ export function carriedByHand(
 ): Contribution {
   const instruction = `${reason} ${wayOut}`;
   return {
-    fates: fatesOf([...walkBound(from)], 'manual', reason, wayOut),
+    outcomes: assignOutcome([...walkBound(from)], 'manual', reason, wayOut),
     manualSteps: [{ title, instruction, when: 'before', from: placesOf(from) }],
-    diagnostics: [leftToDo(from[0].path, instruction, from[0].directive.span)],
+    diagnostics: [reportManualStep(from[0].path, instruction, from[0].directive.span)],
   };
 }
 
 /** The warning about something that the administrator carries over. */
-export function leftToDo(
+export function reportManualStep(
   what: string,
   instruction: string,
   at: Span | undefined,
@@ -151,7 +151,7 @@ export type PrimitiveParts = Pick<Primitive, 'id' | 'agent' | 'origin'> &
   };
 
 /** A primitive; by default it is monitored every 10 s, with a timeout of 20 s. */
-export function primitive(parts: PrimitiveParts): Primitive {
+export function createPrimitive(parts: PrimitiveParts): Primitive {
   const { id, agent, attributes = {}, attributesOnNodes, operations = '10s', meta = {}, origin } = parts;
   return {
     kind: 'primitive',
@@ -172,7 +172,7 @@ export function primitive(parts: PrimitiveParts): Primitive {
  * Its failures do not affect addresses: a failed start, monitor or stop is ignored. With `comesBack` it is
  * started again after a failed monitor.
  */
-export function ignoringFailures(interval: string, comesBack = false): Operation[] {
+export function createFailureIgnoringOperations(interval: string, comesBack = false): Operation[] {
   const always = { timeout: '20s', 'on-fail': 'ignore' };
   return [
     { name: 'monitor', options: { interval, ...(comesBack ? { timeout: '20s' } : always) } },
@@ -185,12 +185,12 @@ export function ignoringFailures(interval: string, comesBack = false): Operation
 export const retriedAfterFailure = { 'failure-timeout': '60s' } as const;
 
 /** The clone of a primitive, on every node. */
-export function cloneOf({ id, origin }: Pick<Primitive, 'id' | 'origin'>): Clone {
+export function createClone({ id, origin }: Pick<Primitive, 'id' | 'origin'>): Clone {
   return { kind: 'clone', id: `${id}-clone`, of: id, meta: {}, origin };
 }
 
 /** Bans a resource from all other nodes of the cluster. */
-export function onlyOn(
+export function banFromOtherNodes(
   resource: string,
   nodes: readonly string[],
   cluster: Pick<FailoverCluster, 'nodes'>,
@@ -208,19 +208,19 @@ export function onlyOn(
 }
 
 /** A clone of an agent on these nodes only. */
-export function clonedOn(
+export function cloneOnNodes(
   agent: Primitive,
   nodes: readonly string[],
   cluster: Pick<FailoverCluster, 'nodes'>,
   whyNotOn: (node: string) => string,
 ): { readonly resources: readonly Resource[]; readonly constraints: readonly Constraint[] } {
-  const clone = cloneOf(agent);
+  const clone = createClone(agent);
   const originFor = (node: string): Origin => ({ ...agent.origin, fidelity: 'exact', why: whyNotOn(node) });
-  return { resources: [agent, clone], constraints: onlyOn(clone.id, nodes, cluster, originFor) };
+  return { resources: [agent, clone], constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor) };
 }
 
 /** `every node`, or the names if it concerns only some: `n1 and n3`. */
-export function nodesInWords(
+export function formatNodeNames(
   concerned: readonly string[],
   { nodes }: Pick<FailoverCluster, 'nodes'>,
 ): string {
@@ -248,7 +248,7 @@ const purposes: Readonly<Record<AgentName, string>> = {
 };
 
 /** The files that an agent needs, its own last. */
-function agentFiles(name: AgentName): PlanFile[] {
+function collectAgentFiles(name: AgentName): PlanFile[] {
   const behind = agentBehind(name);
   const own: PlanFile = {
     path: agentPath(name),
@@ -256,20 +256,22 @@ function agentFiles(name: AgentName): PlanFile[] {
     content: agentText[name],
     why: purposes[name],
   };
-  return [...(behind ? agentFiles(behind) : []), own];
+  return [...(behind ? collectAgentFiles(behind) : []), own];
 }
 
 /** The files of the kp2pcm agents that these resources use. */
-export function agentFilesFor(resources: readonly Resource[]): PlanFile[] {
-  return resources.flatMap((resource) => (resource.kind === 'primitive' ? filesOfAgent(resource.agent) : []));
+export function listAgentFilesForResources(resources: readonly Resource[]): PlanFile[] {
+  return resources.flatMap((resource) =>
+    resource.kind === 'primitive' ? listFilesForAgent(resource.agent) : [],
+  );
 }
 
 /** The files for an agent such as `ocf:kp2pcm:vip`. An agent of the distribution needs none. */
-export function filesOfAgent(agent: string): PlanFile[] {
+export function listFilesForAgent(agent: string): PlanFile[] {
   const name = /^ocf:kp2pcm:(.+)$/.exec(agent)?.[1];
-  return name ? agentFiles(name as AgentName) : [];
+  return name ? collectAgentFiles(name as AgentName) : [];
 }
 
-export function intervalWord(milliseconds: number): string {
+export function formatInterval(milliseconds: number): string {
   return milliseconds % 1000 === 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
 }

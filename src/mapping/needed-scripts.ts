@@ -2,12 +2,12 @@ import type { NotifyScript } from '../keepalived/node-configuration.ts';
 import { scriptFileOf, serverScripts, startedFiles } from '../keepalived/tracking/keepalived-calls.ts';
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, placeOf } from '../plan/plan.ts';
-import { fatesOf, globalLines } from './contribution.ts';
-import { fifosOf, ownersToTell } from './model/notify-owners.ts';
+import { assignOutcome, findGlobalLines } from './contribution.ts';
+import { fifosOf, findOwnersToNotify } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
 /** The files that checks, notify scripts and readers of FIFOs start on each node: the plan contains none of them. */
-export function neededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
+export function findNeededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
   const found = new Map<string, NeededScript>();
   const need = (
     node: string,
@@ -25,7 +25,7 @@ export function neededScripts({ cluster, groups, checks, services }: RuleContext
     for (const script of scripts)
       if (tracked.has(script.name))
         need(node, { ...script, from: childrenNamed(script.directive, 'script')[0] ?? script.directive });
-  for (const { members } of ownersToTell(cluster, groups, services.replaced))
+  for (const { members } of findOwnersToNotify(cluster, groups, services.replaced))
     for (const { node, configured } of members) for (const script of configured.scripts) need(node, script);
   for (const configuration of cluster.configurations)
     for (const { script } of fifosOf(configuration)) if (script) need(configuration.node, script);
@@ -46,10 +46,10 @@ export const scriptSecurity: Rule = {
   name: 'script-security',
   sentence: 'enable_script_security is not needed where root runs nothing but programs of packages',
   apply(context) {
-    if (neededScripts(context).some(isRootsOwn)) return {};
+    if (findNeededScripts(context).some(isCustomScriptRunAsRoot)) return {};
     return {
-      fates: fatesOf(
-        context.cluster.configurations.flatMap((node) => globalLines(node, 'enable_script_security')),
+      outcomes: assignOutcome(
+        context.cluster.configurations.flatMap((node) => findGlobalLines(node, 'enable_script_security')),
         'not-needed',
         'Keepalived refused to run a script as root that other users can write: here root runs only programs of packages, or none.',
       ),
@@ -58,6 +58,6 @@ export const scriptSecurity: Rule = {
 };
 
 /** Whether root runs a script that no package brings, so that somebody else may be able to write it. */
-export function isRootsOwn({ user = 'root', access, path }: NeededScript): boolean {
+export function isCustomScriptRunAsRoot({ user = 'root', access, path }: NeededScript): boolean {
   return user === 'root' && access !== 'look' && !/^\/(?:usr\/)?s?bin\//.test(path);
 }

@@ -8,7 +8,7 @@ import type { Primitive } from '../plan/plan.ts';
  * a probe fails for a missing parameter, Pacemaker stops the resource in the whole cluster. ocf:heartbeat:IPaddr2 needs no
  * default: its probe succeeds without nic, and on a new node it finds the interface by the route.
  */
-export function withDefaultParameters(resource: Primitive): Primitive {
+export function addDefaultParameters(resource: Primitive): Primitive {
   // The default must not depend on the order in which the nodes are given.
   const [first] = [...(resource.attributesOnNodes ?? [])].sort((a, b) => compareText(a.node, b.node));
   if (!first || !resource.agent.startsWith('ocf:kp2pcm:')) return resource;

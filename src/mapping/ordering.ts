@@ -3,7 +3,7 @@ import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
 
 /** Optional: it applies if both start, or stop, in one transition. */
-export function startsAfter(first: string, second: string, origin: Order['origin']): Order {
+export function createOptionalStartOrder(first: string, second: string, origin: Order['origin']): Order {
   return {
     id: `${first}-then-${second}`,
     first,
@@ -20,7 +20,7 @@ export function startsAfter(first: string, second: string, origin: Order['origin
  * move the addresses there while the service starts, and back if the start fails. On a node that leaves, the service goes
  * last. Both apply only if they happen in one transition.
  */
-export function runsWith(
+export function colocateWithClone(
   colocation: Colocation,
   { form, vmacs, addresses }: MovingGroup,
 ): Required<Pick<Contribution, 'colocations' | 'orders'>> {
@@ -38,6 +38,7 @@ export function runsWith(
     origin: { ...origin, why },
   };
   // Of a group Pacemaker orders only what starts and stops: its first member is the one that migrates first.
-  const migration = form === 'migrating' && first ? [startsAfter(clone, first.id, { ...origin, why })] : [];
+  const migration =
+    form === 'migrating' && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];
   return { colocations: [colocation], orders: [...migration, order] };
 }

@@ -3,7 +3,7 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
 import { type Fate, type FateKind, isLoss, lineOf, placeOf } from '../plan/plan.ts';
-import type { RuleFate } from './contribution.ts';
+import type { RuleOutcome } from './contribution.ts';
 import type { ExampleNames } from './default-outcomes/entry.ts';
 import { defaultOutcomeOf } from './default-outcomes/index.ts';
 
@@ -11,36 +11,36 @@ import { defaultOutcomeOf } from './default-outcomes/index.ts';
 export const defaultRuleName = 'disposition';
 
 /**
- * Gives every directive of the input exactly one fate. What Keepalived ignores or does not know needs no rule; then the
- * fates of the rules apply; what no rule handles has a default fate.
- * Two rules with different fates for one directive are a defect of kp2pcm, not of the input: that throws.
+ * Gives every directive of the input exactly one outcome. What Keepalived ignores or does not know needs no rule; then the
+ * outcomes of the rules apply; what no rule handles has a default outcome.
+ * Two rules with different outcomes for one directive are a defect of kp2pcm, not of the input: that throws.
  */
-export function settleFates(
+export function decideOutcomes(
   configurations: readonly NodeConfiguration[],
   readerLines: readonly ReaderLine[],
-  byRule: readonly (RuleFate & { readonly rule: string })[],
+  byRule: readonly (RuleOutcome & { readonly rule: string })[],
   names: ExampleNames,
 ): Fate[] {
-  const spoken = new Map<BoundDirective, RuleFate & { readonly rule: string }>();
-  for (const fate of byRule) {
-    const other = spoken.get(fate.directive);
-    if (other && (other.rule !== fate.rule || other.fate !== fate.fate)) {
+  const spoken = new Map<BoundDirective, RuleOutcome & { readonly rule: string }>();
+  for (const outcome of byRule) {
+    const other = spoken.get(outcome.directive);
+    if (other && (other.rule !== outcome.rule || other.fate !== outcome.fate)) {
       throw new Error(
-        `two outcomes for ${fate.directive.path}: ${other.rule} says ${other.fate}, ${fate.rule} says ${fate.fate}`,
+        `two outcomes for ${outcome.directive.path}: ${other.rule} says ${other.fate}, ${outcome.rule} says ${outcome.fate}`,
       );
     }
-    if (!other) spoken.set(fate.directive, fate);
+    if (!other) spoken.set(outcome.directive, outcome);
   }
   const settled = configurations.flatMap((configuration) =>
     [...walkBound(configuration.directives)].map((bound) => settle(bound, configuration, spoken, names)),
   );
-  return mergeReadings([...settled, ...readerLines.map(readerFate)]);
+  return mergeReadings([...settled, ...readerLines.map(createReaderOutcome)]);
 }
 
 function settle(
   bound: BoundDirective,
   { ignored }: NodeConfiguration,
-  spoken: ReadonlyMap<BoundDirective, RuleFate & { readonly rule: string }>,
+  spoken: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
   names: ExampleNames,
 ): Fate {
   const common = { ...placeOf(bound.directive.span), path: bound.path };
@@ -53,8 +53,8 @@ function settle(
     const { directive: _, ...words } = own;
     return { ...common, ...words };
   }
-  const defaultFate = defaultOutcomeOf(bound.keywords, names);
-  const words = isLoss(defaultFate.fate) && isBare(bound, ignored) ? bare : defaultFate;
+  const defaultOutcome = defaultOutcomeOf(bound.keywords, names);
+  const words = isLoss(defaultOutcome.fate) && isBare(bound, ignored) ? bare : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
 }
 
@@ -82,7 +82,7 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
   sequence: ['Read once for each of its values.', 'Keepalived reports the line and drops it.'],
 };
 
-function readerFate({ kind, label, effective, span }: ReaderLine): Fate {
+function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate {
   const reason = readerReasons[kind][effective ? 0 : 1];
   return {
     ...placeOf(span),
@@ -94,19 +94,20 @@ function readerFate({ kind, label, effective, span }: ReaderLine): Fate {
 }
 
 /**
- * A line that several nodes read (a shared file) has one fate: the least faithful of theirs. A directive that a
+ * A line that several nodes read (a shared file) has one outcome: the least faithful of theirs. A directive that a
  * sequence repeats has one for each of its texts.
  */
 function mergeReadings(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // If a line with an `@id` applies on some node, the line itself has its fate.
-  const holding = new Set(settled.filter((fate) => !isCondition(fate)).map(lineOf));
+  // If a line with an `@id` applies on some node, the line itself has its outcome.
+  const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(lineOf));
   const merged = new Map<string, Fate>();
-  for (const fate of settled) {
-    if (isCondition(fate) && holding.has(lineOf(fate))) continue;
-    const key = `${lineOf(fate)}:${fate.column}:${fate.path}`;
+  for (const outcome of settled) {
+    if (isCondition(outcome) && holding.has(lineOf(outcome))) continue;
+    const key = `${lineOf(outcome)}:${outcome.column}:${outcome.path}`;
     const known = merged.get(key);
-    if (!known || faithfulness.indexOf(fate.fate) > faithfulness.indexOf(known.fate)) merged.set(key, fate);
+    if (!known || faithfulness.indexOf(outcome.fate) > faithfulness.indexOf(known.fate))
+      merged.set(key, outcome);
   }
   return [...merged.values()].sort(byPlace);
 }

@@ -35,6 +35,6 @@ export interface Rule<Context extends RuleContext = RuleContext> {
   readonly apply: (context: Context) => Contribution | readonly Contribution[];
 }
 
-export function isFenced({ options }: RuleContext): boolean {
+export function isFencingEnabled({ options }: RuleContext): boolean {
   return options.companion?.fencing?.kind === 'devices' && options.fencing !== 'none';
 }

@@ -29,7 +29,7 @@ function printfWord(word: string): string {
  * node that has others. ocf:kp2pcm:notify takes the usual ones for a node that is not named, so a peer without a file gets
  * what the others have. Undefined when no node has a word. The order in which the nodes are given does not matter.
  */
-export function nodeWords(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
+export function joinArgumentsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;
   const written = lists
     // A word that begins with @ would begin a section.

@@ -1,7 +1,7 @@
 import { configuredIn } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { fatesOf, type RuleFate } from '../contribution.ts';
+import { assignOutcome, type RuleOutcome } from '../contribution.ts';
 import { defaultWorkaroundOf, genericNames } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
@@ -22,12 +22,14 @@ export const announcement: Rule = {
     });
     const own = groups.flatMap(({ source }) => configuredIn(source));
     const defaults = cluster.configurations.map(({ globals }) => globals);
-    const first = [...own, ...defaults].flatMap((settings) => fatesOfLines(settings.announcement, wayOut));
+    const first = [...own, ...defaults].flatMap((settings) =>
+      assignAnnouncementOutcomes(settings.announcement, wayOut),
+    );
     const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
       ...secondBursts(globals.announcement, users, wayOut),
       ...users.flatMap((user) => secondBursts(user.announcement, [user], wayOut)),
     ]);
-    return { fates: [...first, ...second] };
+    return { outcomes: [...first, ...second] };
   },
 };
 
@@ -53,11 +55,11 @@ function secondBursts(
   { delaySeconds: { from } }: Announcement,
   users: readonly Pick<VrrpInstance, 'announcement'>[],
   wayOut: string,
-): RuleFate[] {
+): RuleOutcome[] {
   const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
   // vrrp_min_garp sets several numbers.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
-  return fatesOf(
+  return assignOutcome(
     [from],
     'approximate',
     'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce them again at each of their monitors, every 10 s (arp_count_refresh).',
@@ -65,7 +67,10 @@ function secondBursts(
   );
 }
 
-function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, wayOut: string): RuleFate[] {
+function assignAnnouncementOutcomes(
+  { repeat, refreshSeconds, refreshRepeat }: Announcement,
+  wayOut: string,
+): RuleOutcome[] {
   const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
   const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
   // vrrp_min_garp sets several numbers; it is handled separately.
@@ -73,7 +78,7 @@ function fatesOfLines({ repeat, refreshSeconds, refreshRepeat }: Announcement, w
   const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
   const refreshing =
     refreshSeconds.value === 0
-      ? fatesOf(lines, 'equivalent', 'Nothing is announced again, as before.')
-      : fatesOf(lines, 'approximate', again, wayOut);
-  return [...fatesOf([repeat.from], 'equivalent', burst), ...refreshing];
+      ? assignOutcome(lines, 'equivalent', 'Nothing is announced again, as before.')
+      : assignOutcome(lines, 'approximate', again, wayOut);
+  return [...assignOutcome([repeat.from], 'equivalent', burst), ...refreshing];
 }

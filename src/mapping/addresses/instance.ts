@@ -11,12 +11,12 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import {
+  assignOutcome,
   type Contribution,
-  fatesOf,
-  globalLines,
-  originOf,
+  createOrigin,
+  findGlobalLines,
   placesOf,
-  type RuleFate,
+  type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -37,7 +37,7 @@ export const instance: Rule = {
     const listeners = findListeners(cluster);
     return [
       ...groups.map(buildGroup),
-      { fates: emptied.flatMap(emptiedFates) },
+      { outcomes: emptied.flatMap(assignEmptiedGroupOutcomes) },
       ...empty.map((configured) => withoutAddresses(configured, listeners)),
     ];
   },
@@ -53,7 +53,7 @@ function buildGroup(group: MovingGroup): Contribution {
       ? `sync group ${source.name}: ${names} move together`
       : `instance ${source.name}: ${hasAddresses ? 'its addresses move together' : 'what its active node does'}`;
   const lines = instances.map(({ directive }) => directive);
-  const origin = originOf(name, 'equivalent', why, lines);
+  const origin = createOrigin(name, 'equivalent', why, lines);
   return {
     resources: [
       {
@@ -64,7 +64,7 @@ function buildGroup(group: MovingGroup): Contribution {
         origin,
       },
     ],
-    fates: instances.flatMap((configured) => fatesOfInstance(configured, group)),
+    outcomes: instances.flatMap((configured) => assignInstanceOutcomes(configured, group)),
     ...(!hasAddresses && withoutPlace(group, lines)),
   };
 }
@@ -94,7 +94,7 @@ function withoutPlace({ id, source }: MovingGroup, lines: readonly BoundDirectiv
   };
 }
 
-function fatesOfInstance(configured: VrrpInstance, { id, addresses }: MovingGroup): RuleFate[] {
+function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: MovingGroup): RuleOutcome[] {
   const start =
     configured.state.value === 'MASTER' ? 'The state only says how a node' : 'BACKUP is how every node';
   const becomes =
@@ -103,9 +103,9 @@ function fatesOfInstance(configured: VrrpInstance, { id, addresses }: MovingGrou
       : `Becomes the group ${id}, without an address, which runs on one node.`;
   const told = 'It distinguished VRRP elections; Pacemaker uses the name of the group.';
   return [
-    ...fatesOf([configured.directive], 'equivalent', becomes),
-    ...fatesOf([configured.virtualRouterId.from], 'not-needed', told),
-    ...fatesOf(
+    ...assignOutcome([configured.directive], 'equivalent', becomes),
+    ...assignOutcome([configured.virtualRouterId.from], 'not-needed', told),
+    ...assignOutcome(
       [configured.state.from],
       'not-needed',
       `${start} starts; the priorities decide, as in Keepalived.`,
@@ -113,17 +113,17 @@ function fatesOfInstance(configured: VrrpInstance, { id, addresses }: MovingGrou
   ];
 }
 
-function emptiedFates({ source, heldElsewhere }: MovingGroup): RuleFate[] {
+function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): RuleOutcome[] {
   const isLeft = heldElsewhere.some(({ otherInterface }) => otherInterface !== undefined);
-  if (isLeft) return configuredIn(source).flatMap(leftFates);
+  if (isLeft) return configuredIn(source).flatMap(assignManualGroupOutcomes);
   return configuredIn(source).flatMap(({ directive }) => [
-    ...fatesOf(
+    ...assignOutcome(
       [directive],
       'approximate',
       'All its addresses are in other groups already.',
       'Nothing needs doing if they may move with those groups. Otherwise list each address in one instance only, the one whose priority, checks and scripts should apply, and translate again.',
     ),
-    ...fatesOf(
+    ...assignOutcome(
       linesOfGroup(directive),
       'not-needed',
       'Its addresses move with other groups, which do not follow this line.',
@@ -132,17 +132,17 @@ function emptiedFates({ source, heldElsewhere }: MovingGroup): RuleFate[] {
 }
 
 /** The commands that create the addresses also create the group with its scores, and nothing else of the instance. */
-function leftFates({ directive, priority }: VrrpInstance): RuleFate[] {
+function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = childrenNamed(directive, ...carriedKeywords);
   const wayOut =
     'After you have created the addresses, add what the group needs of this: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), a resource for a route.';
   const lines = linesOfGroup(directive).filter((line) => line !== priority.from && !carried.includes(line));
   const hand = 'You create the group manually, with the commands listed for its addresses';
   return [
-    ...fatesOf([directive], 'manual', `${hand}.`, wayOut),
-    ...fatesOf(lines, 'manual', `${hand}, which do not include this line.`, wayOut),
-    ...fatesOf(carried, 'not-needed', `${hand}, which include all that the cluster needs of this.`),
-    ...fatesOf([priority.from], 'equivalent', `${hand}, which set a score for each priority.`),
+    ...assignOutcome([directive], 'manual', `${hand}.`, wayOut),
+    ...assignOutcome(lines, 'manual', `${hand}, which do not include this line.`, wayOut),
+    ...assignOutcome(carried, 'not-needed', `${hand}, which include all that the cluster needs of this.`),
+    ...assignOutcome([priority.from], 'equivalent', `${hand}, which set a score for each priority.`),
   ];
 }
 
@@ -150,7 +150,9 @@ function leftFates({ directive, priority }: VrrpInstance): RuleFate[] {
 function findListeners({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>
-    configurations.some((configuration) => globalLines(configuration, keyword).length > 0) ? messages : [],
+    configurations.some((configuration) => findGlobalLines(configuration, keyword).length > 0)
+      ? messages
+      : [],
   );
 }
 
@@ -170,9 +172,9 @@ function withoutAddresses(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );
   return {
-    fates: [
-      ...fatesOf([directive], 'not-needed', nothing),
-      ...fatesOf(linesOfGroup(directive), 'not-needed', idle),
+    outcomes: [
+      ...assignOutcome([directive], 'not-needed', nothing),
+      ...assignOutcome(linesOfGroup(directive), 'not-needed', idle),
     ],
     diagnostics: isCutShort
       ? []
@@ -205,13 +207,13 @@ export const syncGroup: Rule = {
   sentence: 'a vrrp_sync_group becomes one group: all of its members run on the same node, or none runs',
   apply(context) {
     return {
-      fates: syncGroupFates(context),
+      outcomes: assignSyncGroupOutcomes(context),
       diagnostics: [...droppedWeights(context), ...partialWeights(context)],
     };
   },
 };
 
-function syncGroupFates({ cluster, groups }: RuleContext): RuleFate[] {
+function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
   const ids = new Map(
     groups.flatMap(({ id, source }) => source.syncGroups.map(({ configured }) => [configured, id] as const)),
   );
@@ -220,10 +222,14 @@ function syncGroupFates({ cluster, groups }: RuleContext): RuleFate[] {
       const { directive, countsMemberWeights } = configured;
       const id = ids.get(configured);
       const lines = [directive, ...childrenNamed(directive, 'group'), ...entriesOf(directive, 'group')];
-      if (id === undefined) return fatesOf(lines, 'not-needed', 'None of its members has an address.');
+      if (id === undefined) return assignOutcome(lines, 'not-needed', 'None of its members has an address.');
       return [
-        ...fatesOf(lines, 'equivalent', `All its members are one group, ${id}, and run on the same node.`),
-        ...fatesOf(
+        ...assignOutcome(
+          lines,
+          'equivalent',
+          `All its members are one group, ${id}, and run on the same node.`,
+        ),
+        ...assignOutcome(
           [countsMemberWeights.from],
           'equivalent',
           `Weights of the members apply to the group ${id}.`,

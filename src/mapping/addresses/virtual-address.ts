@@ -9,19 +9,19 @@ import { listAgent, migratingAgent } from '../../plan/contents.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import {
+  assignOutcome,
   type Contribution,
-  fatesOf,
-  filesOfAgent,
-  leftToDo,
-  originOf,
+  createOrigin,
+  createPrimitive,
+  listFilesForAgent,
   placesOf,
-  primitive,
-  type RuleFate,
+  type RuleOutcome,
+  reportManualStep,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { scoresOf } from '../model/scores.ts';
-import { withDefaultParameters } from '../node-parameters.ts';
+import { computeNodeScores } from '../model/scores.ts';
+import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule } from '../rule.ts';
 import { agentOfAddress, refusedOption } from './address-agent.ts';
 import { announcementAttributes } from './announcement.ts';
@@ -213,7 +213,7 @@ function resourceOf(
 ): Primitive {
   const announced = announcementAttributes(group, moving);
   const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
-  const resource = primitive({
+  const resource = createPrimitive({
     id: moving.id,
     agent,
     attributes: { ...attributes, ...announced },
@@ -223,7 +223,7 @@ function resourceOf(
     ...(sharedNic(moving) === undefined && { attributesOnNodes: nics }),
     origin,
   });
-  return withDefaultParameters(resource);
+  return addDefaultParameters(resource);
 }
 
 /** The resource of the plain addresses. */
@@ -253,9 +253,9 @@ function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingA
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: originOf(name, fidelity, `addresses of ${group.source.name}`, from),
+    origin: createOrigin(name, fidelity, `addresses of ${group.source.name}`, from),
   });
-  return { resources: [resource], fates: fatesOf(from, fidelity, reason) };
+  return { resources: [resource], outcomes: assignOutcome(from, fidelity, reason) };
 }
 
 const name = 'virtual-address';
@@ -271,7 +271,7 @@ export const virtualAddress: Rule = {
       ),
     ),
     ...[...groups, ...emptied].flatMap(addressesHeldTwice),
-    { fates: groups.flatMap(blockFates) },
+    { outcomes: groups.flatMap(assignAddressBlockOutcomes) },
   ],
 };
 
@@ -295,16 +295,16 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const resource = resourceOf(group, moving, {
     agent,
     attributes: { ...attributesOf(first, nic, label.suffix), ...attributes },
-    origin: originOf(name, fidelityWith([...losses, ...labelsLost]), `address ${what}`, from),
+    origin: createOrigin(name, fidelityWith([...losses, ...labelsLost]), `address ${what}`, from),
   });
   return {
     resources: [resource],
-    fates: entries.flatMap(({ node, configured }, place) => {
+    outcomes: entries.flatMap(({ node, configured }, place) => {
       const isAgain = entries.slice(0, place).some((entry) => entry.node === node);
       const differs = differencesFrom(first, configured, isAgain ? 'An earlier line' : 'The first node');
       const own = [...losses, ...[label.lost[place], differs].flatMap((loss) => loss ?? [])];
       const waysOut = new Set(own.map((loss) => loss.wayOut));
-      return fatesOf(
+      return assignOutcome(
         [configured.from],
         fidelityWith(own),
         (own.length > 0 ? own.map((loss) => loss.reason) : reasons).join(' '),
@@ -382,7 +382,7 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
     const at = address.first.from.directive.span;
     if (otherInterface === undefined && holder === group.id)
       return {
-        fates: fatesOf(
+        outcomes: assignOutcome(
           from,
           'equivalent',
           `${instance} of the same sync group has ${text} too: it is up once, and moves with both, as before.`,
@@ -392,7 +392,7 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
       const own = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
       const reason = `The group ${holder} already has ${text} on the same interface: the address moves with that group, whatever this instance does.`;
       return {
-        fates: fatesOf(from, 'approximate', reason, inOneInstance),
+        outcomes: assignOutcome(from, 'approximate', reason, inOneInstance),
         diagnostics: [
           report(pacemakerFindings.addressTwice, {
             summary: `${text} is in ${own} and in ${instance}`,
@@ -405,17 +405,22 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
     }
     const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
     // A group without other resources does not exist yet, and needs its scores.
-    const scores = scoresOf(group).map(({ node, score }) => `${node}=${score}`);
+    const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;
     const instruction = `Create it after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then no node has it on ${otherInterface}.`;
     const because = `The group ${holder} has it too, partly on the same interfaces, or one of the two was on an interface that Keepalived created: the scripts cannot distinguish them.`;
     const what = `${text} on ${otherInterface}`;
     return {
-      fates: fatesOf(from, 'manual', because, instruction),
-      files: filesOfAgent(agentOfAddress(address.first, true, group).agent),
+      outcomes: assignOutcome(from, 'manual', because, instruction),
+      files: listFilesForAgent(agentOfAddress(address.first, true, group).agent),
       diagnostics: [
-        leftToDo(what, `${because} ${instruction}`, at, 'create the resource right after the migration'),
+        reportManualStep(
+          what,
+          `${because} ${instruction}`,
+          at,
+          'create the resource right after the migration',
+        ),
       ],
       manualSteps: [{ title: `Create ${what} too`, instruction, when: 'after', from: placesOf(from) }],
     };
@@ -423,15 +428,15 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
 }
 
 /** The blocks around the entries, and the interface that the entries without dev use. */
-function blockFates({ id, source }: MovingGroup): RuleFate[] {
+function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
   return configuredIn(source).flatMap((configured) => [
-    ...fatesOf(
+    ...assignOutcome(
       childrenNamed(configured.directive, ...blocks),
       'exact',
       `Its addresses are the members of the group ${id}.`,
     ),
-    ...fatesOf(
+    ...assignOutcome(
       [configured.interface.from],
       'exact',
       `The interface (nic) of the addresses${configured.tracksOwnInterface.value ? ', whose link is monitored' : ''}.`,

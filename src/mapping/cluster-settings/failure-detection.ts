@@ -6,13 +6,13 @@ import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isPlain } from '../addresses/virtual-address.ts';
-import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
+import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { isFenced } from '../rule.ts';
+import { isFencingEnabled } from '../rule.ts';
 import { estimateDowntime, nodeFailureMs } from './downtime.ts';
 import { warnOfStandardProfile } from './profile-warnings.ts';
 
@@ -44,10 +44,10 @@ export const failureDetection: Rule = {
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
-        origins: { token: originOf(name, fidelity, why, lines) },
+        origins: { token: createOrigin(name, fidelity, why, lines) },
       },
       properties: isFast ? [transitionDelay] : [],
-      fates: timerFates(context, fidelity, tokenMs),
+      outcomes: assignTimerOutcomes(context, fidelity, tokenMs),
       diagnostics: [
         ...(slower && !reason ? [slowerThanBefore(failoverMs, afterMs, lines[0])] : []),
         ...(told && told.value < shortestTokenMs
@@ -71,7 +71,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: originOf(name, 'equivalent', 'without it half of the failovers take a second longer', []),
+  origin: createOrigin(name, 'equivalent', 'without it half of the failovers take a second longer', []),
 };
 
 /** Corosync's default. With fencing, a shorter token gets a node switched off that has only paused. */
@@ -89,7 +89,7 @@ function chooseToken(
   if (configured) return { tokenMs: configured.value, reason: `${configuredReason}${companion.file}` };
   const derivedMs = tokenFor(context.groups);
   const usual =
-    isFenced(context) && derivedMs < fencedTokenMs
+    isFencingEnabled(context) && derivedMs < fencedTokenMs
       ? {
           tokenMs: fencedTokenMs,
           reason: 'Corosync’s default, so that a node that only pauses is not fenced',
@@ -107,17 +107,17 @@ function earlierToken(context: RuleContext, failoverMs: number): number | undefi
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
   // Other priorities change only the skew time: less than a second, and less than a third of the rest.
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
-  const hasSameFencing = (fencing === 'devices') === isFenced(context);
+  const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReason);
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
   return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
 }
 
-function timerFates(
+function assignTimerOutcomes(
   { cluster }: RuleContext,
   fidelity: 'equivalent' | 'approximate',
   tokenMs: number,
-): RuleFate[] {
+): RuleOutcome[] {
   const timers = cluster.configurations.flatMap(({ instances, globals }) => [
     ...instances.flatMap(({ advertIntervalMs, directive }) => [
       advertIntervalMs.from,
@@ -131,8 +131,12 @@ function timerFates(
   ]);
   const reason = `Part of the time after which a node that does not respond is considered failed: now Corosync's token, ${tokenMs} ms for the whole cluster.`;
   return [
-    ...fatesOf(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
-    ...fatesOf(versions, 'not-needed', 'The version of the VRRP protocol, which the cluster does not use.'),
+    ...assignOutcome(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
+    ...assignOutcome(
+      versions,
+      'not-needed',
+      'The version of the VRRP protocol, which the cluster does not use.',
+    ),
   ];
 }
 

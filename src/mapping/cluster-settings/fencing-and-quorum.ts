@@ -5,12 +5,12 @@ import { companionFindings } from '../../companion/findings.ts';
 import type { Service } from '../../companion/services.ts';
 import { attributesOf } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
-import { type Contribution, originOf, placesOf, primitive } from '../contribution.ts';
+import { type Contribution, createOrigin, createPrimitive, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { holdsData } from '../model/placed-service.ts';
-import { scoresOf } from '../model/scores.ts';
+import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { isFenced } from '../rule.ts';
+import { isFencingEnabled } from '../rule.ts';
 import { overruled } from './transport.ts';
 
 const rule = 'fencing';
@@ -34,7 +34,7 @@ export const fencing: Rule = {
 };
 
 function switched(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
-  const origin = originOf(rule, 'equivalent', why, [at]);
+  const origin = createOrigin(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: to, origins: { fencing: origin } },
     properties: [{ name: 'stonith-enabled', value: String(to === 'devices'), origin }],
@@ -58,7 +58,7 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
     // With fencing, one that is only slower might be fenced.
     properties: [
       ...(off.properties ?? []),
-      { name: 'dc-deadtime', value: '3s', origin: originOf(rule, 'equivalent', soon, []) },
+      { name: 'dc-deadtime', value: '3s', origin: createOrigin(rule, 'equivalent', soon, []) },
     ],
     manualSteps: [
       {
@@ -103,7 +103,7 @@ function buildDevices(
         node: node.value,
         level: index + 1,
         devices: level.map(({ value }) => value),
-        origin: originOf(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [node.at]),
+        origin: createOrigin(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [node.at]),
       })),
     ),
     manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [setUpSbd(device)] : [])),
@@ -132,7 +132,7 @@ function delayOf(
 ): 'pcmk_delay_base' | 'pcmk_delay_max' | undefined {
   if (cluster.nodes.length !== 2 || devices.some(({ delay }) => delay !== undefined)) return undefined;
   if (nodes.length > 1) return 'pcmk_delay_max';
-  const [best] = first ? [...scoresOf(first)].sort((a, b) => b.score - a.score) : [];
+  const [best] = first ? [...computeNodeScores(first)].sort((a, b) => b.score - a.score) : [];
   return nodes[0]?.node.value === best?.node ? 'pcmk_delay_base' : undefined;
 }
 
@@ -148,12 +148,12 @@ function buildDevice(
   const howLong = added === 'pcmk_delay_max' ? `for a random time up to ${usualDelay}` : usualDelay;
   const reason = added ? `; waits ${howLong}, so that two nodes do not fence each other` : '';
   return {
-    resource: primitive({
+    resource: createPrimitive({
       id: name.value,
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
       attributes: { ...presets, ...attributes, ...hostsOf(nodes), ...waits },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
-      origin: originOf(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
+      origin: createOrigin(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
     }),
     secrets,
   };
@@ -201,13 +201,13 @@ export const quorum: Rule = {
     const told = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
     const at = chosen === undefined ? told?.at : undefined;
-    const origin = originOf(name, fidelity, why, [at]);
+    const origin = createOrigin(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],
       diagnostics: [
         ...overruled('--quorum', chosen, told),
-        ...(policy === 'ignore' && isFenced(context) ? [ignoredWithFencing(at)] : []),
+        ...(policy === 'ignore' && isFencingEnabled(context) ? [ignoredWithFencing(at)] : []),
       ],
     };
   },
@@ -234,7 +234,7 @@ function policyFor(context: RuleContext): Choice {
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
   }
   const areTwo = cluster.nodes.length <= 2;
-  if (areTwo && !isFenced(context)) {
+  if (areTwo && !isFencingEnabled(context)) {
     const why = 'two nodes without fencing: one alone runs the addresses, at boot too, as with Keepalived';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }

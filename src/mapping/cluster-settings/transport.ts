@@ -8,7 +8,7 @@ import type { Located } from '../../companion/shape.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import { addressKey, type IpAddress, parseIpAddress } from '../../keepalived/words/ip-address.ts';
-import { fatesOf, originOf, type RuleFate } from '../contribution.ts';
+import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule } from '../rule.ts';
 import { chooseClusterName } from './cluster-name.ts';
@@ -24,21 +24,21 @@ export const transport: Rule = {
     );
     const told = options.companion?.cluster.name;
     const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
-    const origin = originOf(name, 'equivalent', why, lines);
+    const origin = createOrigin(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [
         ...overruled('--cluster-name', options.clusterName, told),
         ...((options.companion?.nodes.length ?? 0) === 0 ? unusedSources(cluster) : []),
       ],
-      fates: cluster.configurations.flatMap(({ node, instances }) =>
-        instances.flatMap((instance) => instanceFates(instance, isLinked(cluster, node, instance))),
+      outcomes: cluster.configurations.flatMap(({ node, instances }) =>
+        instances.flatMap((instance) => instanceOutcomes(instance, isLinked(cluster, node, instance))),
       ),
     };
   },
 };
 
-function instanceFates(instance: VrrpInstance, linked: boolean): RuleFate[] {
+function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[] {
   const { directive, sourceAddress, unicastPeers } = instance;
   const { from } = sourceAddress;
   const ownAddress =
@@ -49,19 +49,25 @@ function instanceFates(instance: VrrpInstance, linked: boolean): RuleFate[] {
   const others = childrenNamed(directive, 'unicast_src_ip', 'mcast_src_ip').filter((line) => line !== from);
   const authentication = [...walkBound(childrenNamed(directive, 'authentication', 'auth_hmac'))];
   return [
-    ...(linked ? fatesOf([from], 'equivalent', ownAddress) : fatesOf([from], 'not-needed', unlinked)),
-    ...fatesOf(others, 'not-needed', 'The instance uses another source address.'),
-    ...fatesOf(
+    ...(linked
+      ? assignOutcome([from], 'equivalent', ownAddress)
+      : assignOutcome([from], 'not-needed', unlinked)),
+    ...assignOutcome(others, 'not-needed', 'The instance uses another source address.'),
+    ...assignOutcome(
       childrenNamed(directive, 'unicast_peer'),
       'equivalent',
       'The peers are the other nodes of the cluster.',
     ),
     ...unicastPeers.flatMap((peer) =>
       otherPeers(instance).includes(peer)
-        ? fatesOf([peer.from], 'equivalent', 'The address of another node, with which Corosync communicates.')
-        : fatesOf([peer.from], 'not-needed', 'The node’s own address: it is no peer of itself.'),
+        ? assignOutcome(
+            [peer.from],
+            'equivalent',
+            'The address of another node, with which Corosync communicates.',
+          )
+        : assignOutcome([peer.from], 'not-needed', 'The node’s own address: it is no peer of itself.'),
     ),
-    ...fatesOf(
+    ...assignOutcome(
       authentication.filter(({ verdict }) => !verdict),
       'not-needed',
       'Corosync encrypts and authenticates all its traffic with a key of its own; no password is carried over.',

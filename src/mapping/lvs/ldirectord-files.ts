@@ -10,7 +10,7 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, type IpAddress } from '../../keepalived/words/ip-address.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { globalLines } from '../contribution.ts';
+import { findGlobalLines } from '../contribution.ts';
 
 /** Something that ldirectord cannot do, and the line that asked for it. */
 export interface Loss {
@@ -536,12 +536,12 @@ readdquiescent=yes`;
 
 /** What a virtual section, and the file's head, need to send mail as Keepalived did; nothing where it sent none. */
 function mailSettings(directives: readonly BoundDirective[]) {
-  const recipients = globalLines({ directives }, 'notification_email')
+  const recipients = findGlobalLines({ directives }, 'notification_email')
     .flatMap((list) => list.children)
     .flatMap(({ directive }) => directive.words.map(({ value }) => value))
     .filter((address) => /^[^\s"#,]+$/.test(address));
   const last = (keyword: string) =>
-    globalLines({ directives }, keyword)
+    findGlobalLines({ directives }, keyword)
       .map((line) => argumentOf(line))
       .at(-1) ?? '';
   const smtp = last('smtp_server');

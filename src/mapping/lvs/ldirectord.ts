@@ -2,16 +2,16 @@ import { report } from '../../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
 import {
+  assignOutcome,
+  banFromOtherNodes,
   type Contribution,
-  cloneOf,
-  fatesOf,
-  onlyOn,
-  originOf,
-  primitive,
-  type RuleFate,
+  createClone,
+  createOrigin,
+  createPrimitive,
+  type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { runsWith } from '../ordering.ts';
+import { colocateWithClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { checkScriptPath, type Loss, ldirectordFiles, quorumScriptPath } from './ldirectord-files.ts';
 import { checkerSettings } from './virtual-server.ts';
@@ -27,7 +27,7 @@ export const ldirectord: Rule = {
   apply({ cluster, options, groups, ids }) {
     const serving = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     if (options.lvs !== 'ldirectord' || serving.length === 0) return {};
-    const agent = primitive({
+    const agent = createPrimitive({
       id: ids.take('ldirectord'),
       agent: 'ocf:heartbeat:ldirectord',
       attributes: { configfile: ldirectordFilePath },
@@ -37,7 +37,7 @@ export const ldirectord: Rule = {
         { name: 'stop', options: { timeout: '15s' } },
         { name: 'monitor', options: { interval: '20s', timeout: '10s' } },
       ],
-      origin: originOf(
+      origin: createOrigin(
         name,
         'approximate',
         `checks and balances the services of ${ldirectordFilePath}`,
@@ -45,15 +45,16 @@ export const ldirectord: Rule = {
       ),
     });
     // Keepalived balanced on every node, active or not.
-    const clone = cloneOf(agent);
+    const clone = createClone(agent);
     const nodes = serving.map(({ node }) => node);
-    const constraints = onlyOn(clone.id, nodes, cluster, (node) =>
-      originOf(name, 'exact', `no file of ${node} has a virtual_server`, []),
+    const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
+      createOrigin(name, 'exact', `no file of ${node} has a virtual_server`, []),
     );
     // A node that returns gets the addresses after ldirectord has started; where that fails, it gets them all the same.
     const orders = groups.flatMap((group) => {
-      const origin = originOf(name, 'equivalent', '', []);
-      return runsWith({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group).orders;
+      const origin = createOrigin(name, 'equivalent', '', []);
+      return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
+        .orders;
     });
     return [{ resources: [agent, clone], constraints, orders }, ...serving.map(onNode)];
   },
@@ -82,11 +83,11 @@ function onNode(configuration: NodeConfiguration): Contribution {
     files: files.flatMap(([path, mode, content, why]) =>
       content === undefined ? [] : [{ node, path, mode, content, why }],
     ),
-    balancers: [{ node, keeper: 'ldirectord', origin: originOf(name, 'approximate', why, servers) }],
-    fates: [
-      ...serverFates(configuration, losses),
-      ...checkerSettings(configuration).flatMap(settingFate),
-      ...tlsFates(configuration, usesTls),
+    balancers: [{ node, keeper: 'ldirectord', origin: createOrigin(name, 'approximate', why, servers) }],
+    outcomes: [
+      ...assignServerOutcomes(configuration, losses),
+      ...checkerSettings(configuration).flatMap(settingOutcome),
+      ...assignTlsOutcomes(configuration, usesTls),
     ],
     diagnostics: [
       ...refused.map(({ directive, what }) =>
@@ -122,7 +123,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
 const backToKeepalived =
   'If that matters for the service, translate without `--lvs ldirectord`: Keepalived continues as before.';
 
-function serverFates({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleFate[] {
+function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleOutcome[] {
   // The lines of a dropped block have its reason, unless they have one of their own.
   const lost = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
@@ -134,14 +135,14 @@ function serverFates({ directives }: NodeConfiguration, losses: readonly Loss[])
   return [
     // The program's name keeps its small letter.
     ...[...lost].flatMap(([line, what]) =>
-      fatesOf(
+      assignOutcome(
         [line],
         'approximate',
         `${what.replace(/^(?!ldirectord)./, (letter) => letter.toUpperCase())}.`,
         wayOutOf(line),
       ),
     ),
-    ...fatesOf(
+    ...assignOutcome(
       [...walkBound(blocks)].filter((line) => !lost.has(line)),
       'equivalent',
       `ldirectord does the same, with the settings in ${ldirectordFilePath}.`,
@@ -158,10 +159,10 @@ function wayOutOf({ keywords }: BoundDirective): string {
 }
 
 /** The files with which SSL_GET checks identify themselves. */
-function tlsFates({ directives }: NodeConfiguration, usesTls: boolean): RuleFate[] {
+function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkBound(childrenNamed({ children: directives }, 'SSL'))];
-  if (!usesTls) return fatesOf(lines, 'not-needed', 'It is for SSL_GET checks, and there is none.');
-  return fatesOf(
+  if (!usesTls) return assignOutcome(lines, 'not-needed', 'It is for SSL_GET checks, and there is none.');
+  return assignOutcome(
     lines,
     'manual',
     'ldirectord sends no client certificate in a check, and does not verify that of the server. A server that requires one fails the check, and is removed from the service.',
@@ -169,15 +170,15 @@ function tlsFates({ directives }: NodeConfiguration, usesTls: boolean): RuleFate
   );
 }
 
-function settingFate(line: BoundDirective): RuleFate[] {
+function settingOutcome(line: BoundDirective): RuleOutcome[] {
   if (line.directive.words[0].value !== 'lvs_timeouts')
-    return fatesOf(
+    return assignOutcome(
       [line],
       'approximate',
       'It is a setting of the checkers of Keepalived. ldirectord has no such setting, and uses its own default.',
       backToKeepalived,
     );
-  return fatesOf(
+  return assignOutcome(
     [line],
     'manual',
     'Keepalived set the timeouts of connections in the kernel when it started; ldirectord does not.',

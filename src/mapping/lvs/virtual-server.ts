@@ -14,14 +14,14 @@ import { quoteText } from '../../shell/quote-text.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
 import {
+  assignOutcome,
+  attachOutcome,
   type Contribution,
-  carriedByHand,
-  fatesInWords,
-  fatesOf,
-  globalLines,
-  originOf,
+  createOrigin,
+  findGlobalLines,
   placesOf,
-  type RuleFate,
+  type RuleOutcome,
+  requireManualStep,
 } from '../contribution.ts';
 import { defaultOutcomeOf, isCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -40,12 +40,12 @@ export const virtualServer: Rule = {
       .filter((configuration) => !serving.includes(configuration))
       .flatMap(({ directives }) => childrenNamed({ children: directives }, 'SSL'))
       .flatMap((block) => childrenNamed(block, 'password'));
-    const ofIdle = fatesOf(
+    const ofIdle = assignOutcome(
       idle,
       'not-needed',
       'It is for the checks of a virtual_server, and there is none.',
     );
-    if (options.lvs === 'ldirectord' || serving.length === 0) return { fates: ofIdle };
+    if (options.lvs === 'ldirectord' || serving.length === 0) return { outcomes: ofIdle };
     return [
       ...serving.map(onNode),
       {
@@ -54,7 +54,7 @@ export const virtualServer: Rule = {
           serving.length === cluster.nodes.length
             ? [unitFile]
             : serving.map(({ node }) => ({ node, ...unitFile })),
-        fates: ofIdle,
+        outcomes: ofIdle,
       },
       unknownCheckers(serving, cluster),
     ];
@@ -83,14 +83,14 @@ function onNode(configuration: NodeConfiguration): Contribution {
         why: `the virtual servers of ${node} as they were, with what their checks use; ${checkerUnit} reads it from the cutover on`,
       },
     ],
-    balancers: [{ node, keeper: 'keepalived', origin: originOf(name, 'equivalent', why, servers) }],
+    balancers: [{ node, keeper: 'keepalived', origin: createOrigin(name, 'equivalent', why, servers) }],
     manualSteps: password.map((line) => ({
       title: `Write the password for the checker of ${node}`,
       instruction: `${reason} ${wayOut}`,
       when: 'before',
       from: placesOf([line]),
     })),
-    fates: fatesFor(configuration, file),
+    outcomes: assignOutcomesFor(configuration, file),
     diagnostics: [
       ...password.map((line) =>
         leftOut(
@@ -113,10 +113,10 @@ function onNode(configuration: NodeConfiguration): Contribution {
 }
 
 /**
- * What only the checkers read. A setting that VRRP uses too, or a tracked object, is in the file as well; its fate comes
- * from the rule or default fate that handles it.
+ * What only the checkers read. A setting that VRRP uses too, or a tracked object, is in the file as well; its outcome comes
+ * from the rule or default outcome that handles it.
  */
-function fatesFor(configuration: NodeConfiguration, file: CheckerFile): RuleFate[] {
+function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
   const users = [...instances, ...syncGroups];
   const files = new Set(users.flatMap((user) => user.trackFiles.map((entry) => entry.name)));
@@ -133,18 +133,18 @@ function fatesFor(configuration: NodeConfiguration, file: CheckerFile): RuleFate
   const written = [...walkBound(blocks)].filter((bound) => file.kept.has(bound));
   const isBlock = (bound: BoundDirective) => bound.keywords.join() === 'virtual_server';
   return [
-    ...fatesOf(
+    ...assignOutcome(
       written.filter(isBlock),
       'equivalent',
       `The line is in ${checkerFilePath}, with which Keepalived continues to check and balance. ha_suspend still works: the kernel notifies the checker when the address is added or removed.`,
     ),
-    ...fatesOf(
+    ...assignOutcome(
       written.filter((bound) => !isBlock(bound)),
       'exact',
       `The line is in ${checkerFilePath}, unchanged: Keepalived continues to check.`,
     ),
-    ...fatesInWords([file.password], defaultOutcomeOf(['SSL', 'password'])),
-    ...fatesOf(
+    ...attachOutcome([file.password], defaultOutcomeOf(['SSL', 'password'])),
+    ...assignOutcome(
       file.unwritable,
       'manual',
       'This cannot be written in a configuration file, so it is missing in that of the checkers.',
@@ -212,7 +212,7 @@ export const syncDaemon: Rule = {
       return nothingBalanced(found);
     return found.flatMap((daemon) => [
       {
-        fates: fatesOf(
+        outcomes: assignOutcome(
           daemon.others,
           'not-needed',
           'Keepalived used an earlier line, or one in global_defs, instead of this one.',
@@ -229,7 +229,7 @@ type Found = NonNullable<ReturnType<typeof daemonOf>>;
 function daemonOf(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
   const others = [
-    ...globalLines(configuration, 'lvs_sync_daemon'),
+    ...findGlobalLines(configuration, 'lvs_sync_daemon'),
     ...configuration.instances.flatMap(({ directive }) =>
       childrenNamed(directive, 'lvs_sync_daemon_interface'),
     ),
@@ -242,16 +242,16 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
   const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
   // The rule for virtual servers handles a line that cannot be written.
   if (file?.unwritable.includes(directive)) return {};
-  const fates = (fate: 'exact' | 'equivalent', how: string) => ({
-    fates: fatesOf([directive], fate, `The line is in ${checkerFilePath} ${how}`),
+  const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
+    outcomes: assignOutcome([directive], fate, `The line is in ${checkerFilePath} ${how}`),
   });
-  if (file?.kept.has(directive)) return fates('exact', 'unchanged: the checker runs both threads.');
+  if (file?.kept.has(directive)) return outcomes('exact', 'unchanged: the checker runs both threads.');
   if (file?.rewritten === directive)
-    return fates(
+    return outcomes(
       'equivalent',
       'without the instance: every node sends and receives the state of connections at the same time, so that each can take over.',
     );
-  return carriedByHand(
+  return requireManualStep(
     `Synchronise IPVS connections of ${configuration.node}`,
     [directive],
     'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they are not synchronised, and open connections through IPVS break at a failover.',
@@ -275,7 +275,7 @@ function nothingBalanced(found: readonly Found[]): Contribution {
     .join(' ');
   const instead = `Only if another program configures IPVS: ${otherwise}`;
   return {
-    fates: fatesOf(
+    outcomes: assignOutcome(
       found.flatMap((onNode) => [onNode.daemon.directive, ...onNode.others]),
       'not-needed',
       `There is no IPVS service to synchronise: no file has a virtual_server. ${instead}`,

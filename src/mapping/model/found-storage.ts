@@ -3,7 +3,7 @@ import type { MountEntry, NodeStorage } from '../../keepalived/node-configuratio
 import { findAskedUnit } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { isRun, type MovingGroup } from './moving-group.ts';
+import { isEventSupported, type MovingGroup } from './moving-group.ts';
 import { notifyOwners } from './notify-owners.ts';
 import { sharedTypes } from './placed-service.ts';
 import { trackingOf } from './tracking.ts';
@@ -14,7 +14,9 @@ export type FoundStorage = ReturnType<typeof findStorage>;
 export function findStorage(group: MovingGroup, { configurations }: FailoverCluster) {
   const storages = configurations.flatMap(({ storage }) => storage ?? []);
   const scripts = notifyOwners(group)
-    .flatMap(({ members }) => members.flatMap(({ configured }) => configured.scripts.filter(isRun)))
+    .flatMap(({ members }) =>
+      members.flatMap(({ configured }) => configured.scripts.filter(isEventSupported)),
+    )
     .map((script) => {
       const commands = storages.flatMap((storage) => storage.commands.get(script) ?? []);
       return {

@@ -86,7 +86,7 @@ export interface MovingVmac {
 type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 
 /** Gives ids to the groups that have addresses; groups first, so that they keep the plain names. */
-export function nameGroups(
+export function buildMovingGroups(
   cluster: FailoverCluster,
   ids: ElementIds,
   options: TranslateOptions,
@@ -230,7 +230,7 @@ function acts({ instances, syncGroups }: FailoverGroup, nodesWithFifo: ReadonlyS
   const configured = configuredIn({ instances });
   return (
     [...syncGroups.map((group) => group.configured), ...configured].some(({ notifyScripts }) =>
-      notifyScripts.some(isRun),
+      notifyScripts.some(isEventSupported),
     ) || configured.some(({ virtualRoutes, virtualRules }) => virtualRoutes.length + virtualRules.length > 0)
   );
 }
@@ -270,7 +270,7 @@ function interfacesOf(
   return found;
 }
 
-/** One event does not exist without VRRP; its lines have a default fate. */
-export function isRun({ event }: NotifyScript): boolean {
+/** One event does not exist without VRRP; its lines have a default outcome. */
+export function isEventSupported({ event }: NotifyScript): boolean {
   return event !== 'master_rx_lower_pri';
 }

@@ -3,7 +3,7 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { MovingGroup } from './moving-group.ts';
 
 /** The group that an instance, or a sync group, has become. */
-export function groupNamed(groups: readonly MovingGroup[], name: string): MovingGroup | undefined {
+export function findGroupByName(groups: readonly MovingGroup[], name: string): MovingGroup | undefined {
   return (
     groups.find(({ source }) => source.name === name) ??
     groups.find(({ source }) => source.instances.some((instance) => instance.name === name))
@@ -11,8 +11,11 @@ export function groupNamed(groups: readonly MovingGroup[], name: string): Moving
 }
 
 /** What needs a service, by the groups that its instances have become. */
-export function neededByGroup(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]) {
-  return [...groupedBy(neededBy, ({ instance }) => groupNamed(groups, instance.value))].flatMap(
+export function groupDependentsByResourceGroup(
+  neededBy: readonly NeededBy[],
+  groups: readonly MovingGroup[],
+) {
+  return [...groupedBy(neededBy, ({ instance }) => findGroupByName(groups, instance.value))].flatMap(
     ([group, needed]) => (group ? [{ group, needed }] : []),
   );
 }

@@ -7,9 +7,9 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { joinArguments, nodeWords } from '../script-arguments.ts';
+import { joinArguments, joinArgumentsPerNode } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { isRun, type MovingGroup } from './moving-group.ts';
+import { isEventSupported, type MovingGroup } from './moving-group.ts';
 
 /** What one node configures for an instance or a sync group: its notify scripts and mail. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {
@@ -45,7 +45,7 @@ export function notifyOwners(group: MovingGroup): NotifyOwner[] {
 }
 
 /** Owners with notify scripts or a FIFO, without the scripts whose service the cluster runs instead. */
-export function ownersToTell(
+export function findOwnersToNotify(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   replaced: ReadonlySet<NotifyScript>,
@@ -59,7 +59,7 @@ export function ownersToTell(
     .map((owner) => ({ ...owner, members: owner.members.map(left) }))
     .filter(
       ({ members, group }) =>
-        members.some(({ configured }) => configured.scripts.some(isRun)) ||
+        members.some(({ configured }) => configured.scripts.some(isEventSupported)) ||
         fifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
     );
 }
@@ -96,7 +96,9 @@ export function notifyParameters(
   serviceRules: readonly string[],
 ): Record<string, string> {
   const users = members.flatMap(({ configured }) => configured.scripts.map(({ user }) => accountWords(user)));
-  const [only, ...others] = new Set(users.map((user) => nodeWords([{ node: '', configured: user }]) ?? ''));
+  const [only, ...others] = new Set(
+    users.map((user) => joinArgumentsPerNode([{ node: '', configured: user }]) ?? ''),
+  );
   const common = others.length === 0 ? only : undefined;
   const words: Record<string, string | undefined> = {
     ...(type === 'GROUP' && { type }),
@@ -118,13 +120,13 @@ export function notifyParameters(
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
   const rules = constraints.filter(({ resource }) => resource === group.id);
-  words['rules'] = nodeWords(
+  words['rules'] = joinArgumentsPerNode(
     group.nodes.map((node) => ({
       node,
       configured: [...rules.flatMap((rule) => ruleWords(rule, node)), ...serviceRules],
     })),
   );
-  words['umask'] = nodeWords(
+  words['umask'] = joinArgumentsPerNode(
     cluster.configurations
       .filter(({ node }) => group.nodes.includes(node))
       .map((configuration) => ({
@@ -132,7 +134,7 @@ export function notifyParameters(
         configured: [formatUmask(configuration) ?? []].flat(),
       })),
   );
-  words['fifo'] = nodeWords(fifoPaths(cluster, group.nodes));
+  words['fifo'] = joinArgumentsPerNode(fifoPaths(cluster, group.nodes));
   return Object.fromEntries(
     Object.entries(words).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),
   );
@@ -142,7 +144,9 @@ function perNode(
   members: readonly MemberOf<NotifyMember>[],
   words: (member: NotifyMember) => readonly string[],
 ): string | undefined {
-  return nodeWords(members.map(({ node, configured }) => ({ node, configured: words(configured) })));
+  return joinArgumentsPerNode(
+    members.map(({ node, configured }) => ({ node, configured: words(configured) })),
+  );
 }
 
 /** User and group of a script as the agents expect them; if empty, the agents choose as Keepalived does. */

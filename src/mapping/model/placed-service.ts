@@ -5,7 +5,7 @@ import type { Origin, PlanBody } from '../../plan/plan.ts';
 import { spanOfPlace } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { groupNamed, neededByGroup } from './named-groups.ts';
+import { findGroupByName, groupDependentsByResourceGroup } from './named-groups.ts';
 
 function unitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
@@ -38,7 +38,7 @@ const wrappers: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Services of the plan whose failure Pacemaker may not notice. */
-export function unitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
+export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
     const [, unit = ''] = /^systemd:(.+?)(?:\.service)?$/.exec(agent) ?? [];
@@ -68,11 +68,11 @@ export interface PlacedService extends Service {
 /** A service of kp2pcm.yaml with its groups. Members of a sync group with the same score share one colocation. */
 export function placeService(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
-  const needing = neededByGroup(place.kind === 'clone' ? place.neededBy : [], groups);
+  const needing = groupDependentsByResourceGroup(place.kind === 'clone' ? place.neededBy : [], groups);
   return {
     ...service,
     units: unitsOfService(service),
-    home: place.kind === 'follows' ? groupNamed(groups, place.instance.value) : undefined,
+    home: place.kind === 'follows' ? findGroupByName(groups, place.instance.value) : undefined,
     needing: needing.map(({ group, needed: [first] }) => ({ ...first, group })),
   };
 }

@@ -10,10 +10,13 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { lineOf } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
-import { adjustmentOn, trackingOf } from './tracking.ts';
+import { computeWeightRange, trackingOf } from './tracking.ts';
 
 /** Whether the group stays where it is when the preferred node returns, as far as one number for all nodes can express it. */
-export function stays({ source }: MovingGroup): { readonly sticky: boolean; readonly exact: boolean } {
+export function decideStickiness({ source }: MovingGroup): {
+  readonly sticky: boolean;
+  readonly exact: boolean;
+} {
   const members = membersOf(source);
   const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
   const able = membersThatPreempt(source);
@@ -26,9 +29,9 @@ export function stays({ source }: MovingGroup): { readonly sticky: boolean; read
 }
 
 /** The members whose nodes take the group back at a start, and only then, where in Pacemaker it stays. */
-export function takingAtStart(group: MovingGroup): MemberOf<VrrpInstance>[] {
+export function findMembersPreemptingAtStart(group: MovingGroup): MemberOf<VrrpInstance>[] {
   // Of two equal nodes the addresses that they send from decide.
-  const able = stays(group).sticky ? membersThatPreempt(group.source, 1) : [];
+  const able = decideStickiness(group).sticky ? membersThatPreempt(group.source, 1) : [];
   // Up to 1.4 a nopreempt next to state MASTER applies only after the start.
   return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
 }
@@ -42,7 +45,7 @@ function membersThatPreempt(source: FailoverGroup, more = 0): MemberOf<VrrpInsta
   const { effects } = trackingOf(source);
   const members = membersOf(source);
   const nodes = [...groupedBy(members, ({ node }) => node)].map(([node, own]) => {
-    const { lowest, highest } = adjustmentOn(effects, node);
+    const { lowest, highest } = computeWeightRange(effects, node);
     const least = lowest + Math.min(...own.map(({ configured }) => configured.priority.value));
     return { node, highest, least };
   });
@@ -57,7 +60,7 @@ function membersThatPreempt(source: FailoverGroup, more = 0): MemberOf<VrrpInsta
  * Lines of nopreempt, by file and line, that change nothing: their nodes never get a higher priority than another one. Not
  * known where a peer has no file.
  */
-export function idleNopreempt({ groups, nodes }: FailoverCluster): ReadonlySet<string> {
+export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster): ReadonlySet<string> {
   if (nodes.some(({ file }) => file === undefined)) return new Set();
   const linesOf = (members: readonly MemberOf<VrrpInstance>[]) =>
     members.flatMap(({ configured }) =>
@@ -71,8 +74,8 @@ export function idleNopreempt({ groups, nodes }: FailoverCluster): ReadonlySet<s
  * How long each node of the group waits before it takes the group back, 0 for one that does not. Empty where no node waits, or
  * where the group never goes back by itself. The members of a sync group move together, so the longest of their delays applies.
  */
-export function waitsOf(group: MovingGroup) {
-  if (stays(group).sticky) return [];
+export function computePreemptDelays(group: MovingGroup) {
+  if (decideStickiness(group).sticky) return [];
   const members = membersOf(group.source);
   const waits = group.nodes.map((node) => {
     const own = members.filter((member) => member.node === node);
@@ -83,15 +86,15 @@ export function waitsOf(group: MovingGroup) {
   return waits.some(({ delayS }) => delayS > 0) ? waits : [];
 }
 
-export type NodeScore = ReturnType<typeof scoresOf>[number];
+export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
 /**
  * Priorities as scores: the same numbers, so that the script reads like the source. Pacemaker forbids a node whose total is
  * below zero, even the last one, where Keepalived stops at 1: if negative weights, or the loss of a node that waits, could
  * lead there, all scores of the group are raised by the same number of thousands (measured: a total of exactly 0 still runs).
  */
-export function scoresOf(group: MovingGroup) {
-  const { bases, lowest, waiting, unreported } = basesOf(group);
+export function computeNodeScores(group: MovingGroup) {
+  const { bases, lowest, waiting, unreported } = computeBaseScores(group);
   const least = lowest + waiting + unreported;
   const offset = least < 0 ? Math.ceil(-least / 1000) * 1000 : 0;
   const highest = Math.max(...bases.map(({ base }) => base));
@@ -107,7 +110,7 @@ export function scoresOf(group: MovingGroup) {
 }
 
 /** The scores before they are raised, the least that weights can make of them, and what a node loses for a time. */
-export function basesOf(group: MovingGroup) {
+export function computeBaseScores(group: MovingGroup) {
   const { effects, watched } = trackingOf(group.source);
   const members = membersOf(group.source);
   const known = group.nodes.map((node) => members.find((member) => member.node === node)?.configured);
@@ -116,8 +119,8 @@ export function basesOf(group: MovingGroup) {
     const instance = known[place];
     const given = instance ? instance.priority.value : described ? assumedPriority(described) : 100;
     // A peer without a file is assumed to track what the known node tracks.
-    const { constant, lowest } = adjustmentOn(effects, instance ? node : (effects[0]?.node ?? node));
-    const most = given === ownerPriority ? 0 : given + adjustmentOn(effects, node).highest;
+    const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
+    const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
   });
   const most = Math.max(...read.map((range) => range.most));
@@ -138,7 +141,7 @@ export function basesOf(group: MovingGroup) {
      * While a node waits before it takes the group back; 0 where none does. Not -INFINITY, so that it serves where no other
      * can, and whole thousands, so that the priorities can still be read.
      */
-    waiting: waitsOf(group).length > 0 ? -inThousands : 0,
+    waiting: computePreemptDelays(group).length > 0 ? -inThousands : 0,
     /**
      * Until its checks have reported; 0 where nothing is checked. Whole thousands where the scores are raised by as much anyway:
      * another priority does not change them.

@@ -16,9 +16,9 @@ import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
-import { intervalWord, originOf } from '../contribution.ts';
-import { isRun, type MovingGroup } from './moving-group.ts';
-import { notifyOwners, ownersToTell } from './notify-owners.ts';
+import { createOrigin, formatInterval } from '../contribution.ts';
+import { isEventSupported, type MovingGroup } from './moving-group.ts';
+import { findOwnersToNotify, notifyOwners } from './notify-owners.ts';
 import { foundUnit, type PlacedService, placeOf, placeService } from './placed-service.ts';
 import { findStorageScripts } from './storage-scripts.ts';
 import {
@@ -204,10 +204,10 @@ function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedServ
     score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
   }));
   return {
-    ...foundUnit(id, at, { unit, nodes, origin: originOf('managed-service', 'approximate', why, []) }),
+    ...foundUnit(id, at, { unit, nodes, origin: createOrigin('managed-service', 'approximate', why, []) }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
-    operations: [{ name: 'monitor', interval: intervalWord(intervalMs) }],
+    operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
   };
 }
 
@@ -221,7 +221,9 @@ export function hasOneWeight({ group, effects }: Asking['tracked'][number]): boo
 export function scriptsOf(group: MovingGroup) {
   return notifyOwners(group).flatMap(({ members }) =>
     members.flatMap(({ node, configured }) =>
-      configured.scripts.filter(isRun).map((script) => ({ node, script, call: serviceCallOf(script.argv) })),
+      configured.scripts
+        .filter(isEventSupported)
+        .map((script) => ({ node, script, call: serviceCallOf(script.argv) })),
     ),
   );
 }
@@ -316,7 +318,7 @@ function findNotified(
 ): PlacedService[] {
   const owners = groups.flatMap((group) =>
     notifyOwners(group).map(({ members }) => {
-      const nodes = members.map(({ configured }) => configured.scripts.filter(isRun));
+      const nodes = members.map(({ configured }) => configured.scripts.filter(isEventSupported));
       const isOnAll = [...configuredNodes(group)].every((node) =>
         members.some((member) => member.node === node),
       );
@@ -330,7 +332,7 @@ function findNotified(
     if (!home || !at || waitingFor(unit, group)) return [];
     const why = `runs ${unit} where the addresses of ${group} are, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
-    const origin = originOf('notified-service', 'equivalent', why, lines);
+    const origin = createOrigin('notified-service', 'equivalent', why, lines);
     return {
       ...foundUnit(ids.take(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
@@ -378,7 +380,7 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   const replaced = new Set(
     [...called.filter(({ isLeft }) => isLeft), ...storageScripts].map(({ script }) => script),
   );
-  const told = new Set(ownersToTell(cluster, groups, replaced).map(({ group }) => group.id));
+  const told = new Set(findOwnersToNotify(cluster, groups, replaced).map(({ group }) => group.id));
 
   const servicesOf = (check: Asking) => [
     ...servicesAskedBy(check, own),
@@ -480,7 +482,7 @@ function onAllNodes({ check, nodes, definitions: directives }: Asking): Asking['
 }
 
 /** What --manage-services would make of checks: found in the same way, with ids that are not used. */
-export function offersFor(found: Checks, surroundings: Surroundings): CheckOffer[] {
+export function findCheckOffers(found: Checks, surroundings: Surroundings): CheckOffer[] {
   const { asked, gone } = settleServices(found, surroundings, new ElementIds()).services;
   const replaced = new Set(asked.filter(({ service }) => service.found).map(keyOf));
   const becoming = askingChecks(found, surroundings).filter(

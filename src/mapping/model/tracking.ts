@@ -252,7 +252,7 @@ export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'r
 }
 
 /** How much weights change a node's priority. */
-export function adjustmentOn(effects: readonly TrackEffect[], node: string) {
+export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
     /** What never changes: the weights of BFD sessions that are always down, and of own interfaces, which must be up. */
     constant: 0,

@@ -4,11 +4,18 @@ import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isLinkLocal } from '../../keepalived/words/ip-address.ts';
-import { clonedOn, fatesOf, globalLines, originOf, primitive, type RuleFate } from '../contribution.ts';
+import {
+  assignOutcome,
+  cloneOnNodes,
+  createOrigin,
+  createPrimitive,
+  findGlobalLines,
+  type RuleOutcome,
+} from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { startsAfter } from '../ordering.ts';
+import { createOptionalStartOrder } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { nodeWords } from '../script-arguments.ts';
+import { joinArgumentsPerNode } from '../script-arguments.ts';
 
 /** A setting of instances that a clone applies on every node, active or not. */
 interface HostSetting {
@@ -33,24 +40,24 @@ function hostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext
     }),
   );
   const wordsOn = (node: string) => having.flatMap((owner) => (owner.node === node ? owner.words : []));
-  const words = nodeWords(
+  const words = joinArgumentsPerNode(
     cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(wordsOn(node))] })),
   );
   if (words === undefined) return undefined;
   const lines = having.map(({ line }) => line);
-  const resource = primitive({
+  const resource = createPrimitive({
     id: ids.take(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
-    origin: originOf(name, 'equivalent', does, lines),
+    origin: createOrigin(name, 'equivalent', does, lines),
   });
   const concerned = [...new Set(having.map(({ group }) => group))];
   const orders = concerned.map(({ id }) => {
-    const origin = originOf(name, 'equivalent', `${id} stops before ${resource.id} does`, lines);
-    return startsAfter(`${resource.id}-clone`, id, origin);
+    const origin = createOrigin(name, 'equivalent', `${id} stops before ${resource.id} does`, lines);
+    return createOptionalStartOrder(`${resource.id}-clone`, id, origin);
   });
   const nodes = concerned.flatMap((group) => group.nodes);
-  const clone = clonedOn(resource, nodes, cluster, (node) => `${node} runs none of these addresses`);
+  const clone = cloneOnNodes(resource, nodes, cluster, (node) => `${node} runs none of these addresses`);
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
 
@@ -87,20 +94,20 @@ export const noAccept: Rule = {
     const instances = configurations.flatMap((configuration) => configuration.instances);
     const strict = new Set(
       configurations.flatMap((configuration) => [
-        ...globalLines(configuration, 'vrrp_strict'),
+        ...findGlobalLines(configuration, 'vrrp_strict'),
         ...configuration.instances.flatMap((instance) => instance.strict.from ?? []),
       ]),
     );
     return {
       ...made?.contribution,
-      fates: [
-        ...fatesOf(
+      outcomes: [
+        ...assignOutcome(
           instances.filter(isOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
           'not-needed',
           'The instance owns its addresses (priority 255): the host answers on them anyway, as with the cluster.',
         ),
-        ...[...strict].flatMap((line) => strictFates(line, instances, context, made?.id)),
-        ...fatesOf(
+        ...[...strict].flatMap((line) => assignStrictModeOutcomes(line, instances, context, made?.id)),
+        ...assignOutcome(
           made?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
           `${made?.id} has the same nftables rules on each node that can run the addresses, all the time; on a standby node they match no packet. Keepalived’s own table stays until the next boot, and has the same effect.`,
@@ -110,34 +117,34 @@ export const noAccept: Rule = {
   },
 };
 
-/** The fates of vrrp_strict and strict_mode. */
-function strictFates(
+/** The outcomes of vrrp_strict and strict_mode. */
+function assignStrictModeOutcomes(
   line: BoundDirective,
   instances: readonly VrrpInstance[],
   { groups }: RuleContext,
   id: string | undefined,
-): RuleFate[] {
+): RuleOutcome[] {
   const concerned = instances.filter(({ strict }) => strict.from === line);
   const dropping = concerned.filter(
     (instance) => !instance.accepts.value && !isOwner(instance) && instance.addresses.length > 0,
   );
   const adverts = 'It made Keepalived send adverts by the VRRP standard; the cluster sends none';
   if (concerned.some(({ strict }) => !strict.value))
-    return fatesOf(
+    return assignOutcome(
       [line],
       'not-needed',
       'It switched strict mode off for this instance, so that there is nothing to carry over.',
     );
   if (dropping.length === 0)
-    return fatesOf(
+    return assignOutcome(
       [line],
       'not-needed',
       `${adverts}. No address is concerned: the instances to which it applies own their addresses or accept packets to them, so that the host answers, as with the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => configuredIn(source)));
-  // Where an address is in no group, the default fate of the line says so.
+  // Where an address is in no group, the default outcome of the line says so.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
-  return fatesOf(
+  return assignOutcome(
     [line],
     'equivalent',
     `${adverts}, and the host did not answer on addresses that it does not own, not even to ping. ${id} drops the same packets with nftables rules on each node that can run the addresses, all the time. Keepalived’s own rules stay until the next boot, and have the same effect.`,
@@ -183,15 +190,15 @@ export const promoteSecondaries: Rule = {
     const instances = context.cluster.configurations.flatMap((configuration) => configuration.instances);
     return {
       ...made?.contribution,
-      fates: instances.flatMap(({ promotesSecondaries: { value, from } }) => {
+      outcomes: instances.flatMap(({ promotesSecondaries: { value, from } }) => {
         if (from === undefined || !carried.has(from))
           return value
             ? []
-            : fatesOf([from], 'ignored', 'Keepalived ignores it: a virtual interface has it anyway.');
+            : assignOutcome([from], 'ignored', 'Keepalived ignores it: a virtual interface has it anyway.');
         const reason = value
           ? `${made?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
           : `Keepalived ignored it, since a virtual interface has this setting anyway. The addresses move to the base interface, where ${made?.id} sets it while the cluster runs on the node, and resets it when the cluster stops.`;
-        return fatesOf([from], 'equivalent', reason);
+        return assignOutcome([from], 'equivalent', reason);
       }),
     };
   },

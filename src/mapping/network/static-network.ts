@@ -12,7 +12,7 @@ import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive
 import { bitsOf } from '../../keepalived/words/ip-address.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { fatesOf, placesOf } from '../contribution.ts';
+import { assignOutcome, placesOf } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 import {
   addressWord,
@@ -224,7 +224,7 @@ export const staticEntries: Rule = {
           from: placesOf(lines),
         },
       ],
-      fates: fatesOf(lines, 'manual', reason, wayOut),
+      outcomes: assignOutcome(lines, 'manual', reason, wayOut),
     };
   },
 };

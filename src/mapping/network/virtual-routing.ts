@@ -14,12 +14,12 @@ import type {
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { bitsOf, formatIpAddress, type IpAddress, type Network } from '../../keepalived/words/ip-address.ts';
 import {
+  assignOutcome,
   type Contribution,
-  carriedByHand,
-  fatesOf,
-  ignoringFailures,
-  originOf,
-  primitive,
+  createFailureIgnoringOperations,
+  createOrigin,
+  createPrimitive,
+  requireManualStep,
 } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { Rule, RuleContext } from '../rule.ts';
@@ -321,7 +321,7 @@ function inGroup<Entry extends Route | RoutingRule>(
     const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
     const from = same.map(({ entry }) => entry.from);
     const tracked = same.some(({ entry }) => entry.tracked);
-    const resource = primitive({
+    const resource = createPrimitive({
       id: ids.take(id),
       agent: isPlain ? 'ocf:heartbeat:Route' : ownAgent,
       attributes: isPlain
@@ -329,10 +329,10 @@ function inGroup<Entry extends Route | RoutingRule>(
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
       // One that the kernel refuses, or that cannot be removed, must not move or block the addresses. One that is tracked is
       // added again when it is deleted; any other is not monitored.
-      operations: ignoringFailures('10s', tracked),
+      operations: createFailureIgnoringOperations('10s', tracked),
       // However often one is deleted, the addresses stay where they are.
       meta: { 'migration-threshold': '0' },
-      origin: originOf(`virtual-${kind}`, 'equivalent', why, from),
+      origin: createOrigin(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
       `${resource.id} adds it on the node with the addresses, after ${after}.`,
@@ -342,19 +342,19 @@ function inGroup<Entry extends Route | RoutingRule>(
       ...(isEverywhere ? [] : [`Only ${nodes.join(', ')} has it: elsewhere the resource does nothing.`]),
       ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
     ];
-    return { resource, fates: fatesOf(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
+    return { resource, outcomes: assignOutcome(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
   });
   const resources = made.map(({ resource }) => resource);
   return {
     resources,
     groupMembers: [{ group, place: 'routing', members: resources.map(({ id }) => id) }],
-    fates: [
-      ...fatesOf(
+    outcomes: [
+      ...assignOutcome(
         configuredIn(source).flatMap(({ directive }) => childrenNamed(directive, `virtual_${kind}s`)),
         'equivalent',
         `Its ${kind}s are members of the group ${group}, after the addresses.`,
       ),
-      ...made.flatMap(({ fates }) => fates),
+      ...made.flatMap(({ outcomes }) => outcomes),
     ],
   };
 }
@@ -367,7 +367,7 @@ function withoutGroup<Entry>({ kind, what }: Routing<Entry>, { cluster, groups }
     .flatMap(configuredIn)
     .flatMap(({ directive }) => childrenNamed(directive, `virtual_${kind}s`));
   if (!first) return {};
-  return carriedByHand(
+  return requireManualStep(
     `Carry over virtual_${kind}s`,
     [first, ...others],
     `The instance has no address, and so no group that could add its ${what}.`,

@@ -4,18 +4,18 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
 import {
-  fatesInWords,
-  fatesOf,
-  globalLines,
-  originOf,
+  assignOutcome,
+  attachOutcome,
+  createOrigin,
+  createPrimitive,
+  findGlobalLines,
   placesOf,
-  primitive,
-  type RuleFate,
+  type RuleOutcome,
 } from '../contribution.ts';
 import { defaultOutcomeOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup, MovingVmac } from '../model/moving-group.ts';
-import { withDefaultParameters } from '../node-parameters.ts';
+import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'vmac';
@@ -35,10 +35,10 @@ export const vmac: Rule = {
         place: 'before addresses',
         members: vmacs.map((movingVmac) => movingVmac.id),
       })),
-      fates: [
-        ...keptFates(context),
-        // The rule for addresses handles an entry, and the default fate an ipvlan.
-        ...fatesInWords(
+      outcomes: [
+        ...assignKeptVmacOutcomes(context),
+        // The rule for addresses handles an entry, and the default outcome an ipvlan.
+        ...attachOutcome(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           defaultOutcomeOf(['vrrp_instance', 'use_vmac']),
         ),
@@ -73,7 +73,7 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
   const isShared = ([, byNode]: (typeof names)[number]) => new Set(Object.values(byNode)).size === 1;
   const common = names.filter(isShared).map(([parameter, byNode]) => [parameter, Object.values(byNode)[0]]);
   const differing = names.filter((candidate) => !isShared(candidate));
-  const resource = primitive({
+  const resource = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:vmac',
     attributes: {
@@ -89,7 +89,7 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
         ),
       })),
     }),
-    origin: originOf(
+    origin: createOrigin(
       name,
       'equivalent',
       `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, under the addresses`,
@@ -98,17 +98,17 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
       ),
     ),
   });
-  return withDefaultParameters(resource);
+  return addDefaultParameters(resource);
 }
 
-/** The fates of what is kept, and of settings in global_defs for virtual MAC addresses where some are kept. */
-function keptFates({ cluster, groups }: RuleContext): RuleFate[] {
+/** The outcomes of what is kept, and of settings in global_defs for virtual MAC addresses where some are kept. */
+function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
   const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
   if (keeping.length === 0) return [];
   const refresh = (lines: readonly BoundDirective[], held: readonly MovingGroup[]) => {
     const addresses = held.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
-    return fatesOf(
+    return assignOutcome(
       lines,
       'approximate',
       'Keepalived announced the addresses from the virtual MAC address at intervals, so that switches remember it. Now switches learn it when the address starts, and from each packet that the node sends from it.',
@@ -119,7 +119,7 @@ function keptFates({ cluster, groups }: RuleContext): RuleFate[] {
     ...keeping.flatMap((group) =>
       group.vmacs.flatMap(({ id, instance, mac }) =>
         instance.members.flatMap(({ configured: { directive } }) => [
-          ...fatesOf(
+          ...assignOutcome(
             childrenNamed(directive, 'use_vmac'),
             'equivalent',
             `${id} creates the interface, with ${mac}, on the active node. A standby node has none; Keepalived kept one there for its adverts.`,
@@ -129,12 +129,12 @@ function keptFates({ cluster, groups }: RuleContext): RuleFate[] {
       ),
     ),
     ...cluster.configurations.flatMap((configuration) => [
-      ...fatesOf(
+      ...assignOutcome(
         [configuration.globals.vmacPrefix.from],
         'equivalent',
         'The interfaces are named with it, as before.',
       ),
-      ...refresh(globalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'), keeping),
+      ...refresh(findGlobalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'), keeping),
     ]),
   ];
 }

@@ -4,7 +4,7 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type Contribution, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { isRun } from '../model/moving-group.ts';
+import { isEventSupported } from '../model/moving-group.ts';
 import type { NotifyOwner } from '../model/notify-owners.ts';
 
 /** The call of a cloud's command line tool that moves an address or a route, and the agent that does it in Pacemaker. */
@@ -101,7 +101,7 @@ const calls: readonly CloudCall[] = [
  * The call by which a notify script moves an address of a cloud. Undefined for any other, for a call inside a script file,
  * and where kp2pcm.yaml has the agent.
  */
-export function cloudCallOf(
+export function findCloudCall(
   { argv }: Pick<NotifyScript, 'argv'>,
   companion: Companion | undefined,
 ): CloudCall | undefined {
@@ -132,9 +132,9 @@ function valueIn({ argv }: NotifyScript, option: string): string {
 }
 
 /** One warning and one step for each owner and agent, with all the lines. */
-export function cloudFindings(owner: NotifyOwner, companion: Companion | undefined): Contribution[] {
-  const scripts = owner.members.flatMap(({ configured }) => configured.scripts).filter(isRun);
-  const byCall = groupedBy(scripts, (script) => cloudCallOf(script, companion));
+export function reportCloudCalls(owner: NotifyOwner, companion: Companion | undefined): Contribution[] {
+  const scripts = owner.members.flatMap(({ configured }) => configured.scripts).filter(isEventSupported);
+  const byCall = groupedBy(scripts, (script) => findCloudCall(script, companion));
   return [...byCall].flatMap(([call, own]): Contribution[] => {
     if (!call) return [];
     const { agent, remark } = call;

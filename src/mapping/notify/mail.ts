@@ -11,7 +11,13 @@ import {
 import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
 import { isCarried } from '../carried-values.ts';
-import { fatesInWords, fatesOf, globalLines, originOf, type RuleFate } from '../contribution.ts';
+import {
+  assignOutcome,
+  attachOutcome,
+  createOrigin,
+  findGlobalLines,
+  type RuleOutcome,
+} from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { type NotifyOwner, notifyOwners } from '../model/notify-owners.ts';
@@ -23,12 +29,12 @@ type MailRecipient = ReturnType<typeof recipientsOf>[number];
 /** All lines of a node that shape its mail, entries included, and those of further keywords. */
 function mailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
-  return [...walkBound(globalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
+  return [...walkBound(findGlobalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
 
 /** Addresses with the lines that name them, and why the alert cannot use one. */
 function recipientsOf(sender: NodeConfiguration) {
-  const entries = globalLines(sender, 'notification_email').flatMap(({ children }) =>
+  const entries = findGlobalLines(sender, 'notification_email').flatMap(({ children }) =>
     children.filter(({ kind, verdict }) => kind === 'entry' && !verdict),
   );
   return entries.flatMap((from) =>
@@ -46,7 +52,7 @@ const settings = [
 
 /** The last line of each setting wins. */
 function lastWords(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
-  const line = globalLines(sender, keyword).at(-1);
+  const line = findGlobalLines(sender, keyword).at(-1);
   return line ? (count === 0 ? ['true'] : argumentsOf(line).slice(0, count)) : [];
 }
 
@@ -74,7 +80,9 @@ function mailAcrossNodes(
     const own = differing.filter(isNamed).flatMap((sender) => [sender.node, joinArguments(wordsOf(sender))]);
     return {
       options: { [option]: joinArguments(usual), [`${option}_of_nodes`]: joinArguments(own) },
-      lost: differing.filter((sender) => !isNamed(sender)).flatMap((sender) => globalLines(sender, keyword)),
+      lost: differing
+        .filter((sender) => !isNamed(sender))
+        .flatMap((sender) => findGlobalLines(sender, keyword)),
     };
   });
   const routerIds = sending.flatMap((sender) => {
@@ -114,9 +122,9 @@ function mailAcrossNodes(
     /** Lines of nodes whose name is assumed, which the alert cannot apply there. */
     lost: [
       ...shaped.flatMap(({ lost }) => lost),
-      ...unnamed.flatMap((sender) => globalLines(sender, 'router_id')),
+      ...unnamed.flatMap((sender) => findGlobalLines(sender, 'router_id')),
       ...unnamed.flatMap((sender) =>
-        excluded(sender).length > 0 ? globalLines(sender, 'notification_email') : [],
+        excluded(sender).length > 0 ? findGlobalLines(sender, 'notification_email') : [],
       ),
     ],
   };
@@ -165,8 +173,10 @@ export const mail: Rule<PlacementContext> = {
     );
     return {
       ...(isSent && { alerts: [buildAlert(context, owners, sending, mails)], files: [alertFile] }),
-      fates: cluster.configurations.flatMap((configuration) =>
-        sends(configuration) ? sentFates(configuration, mails, followed) : unusedSettings(configuration),
+      outcomes: cluster.configurations.flatMap((configuration) =>
+        sends(configuration)
+          ? assignSentMailOutcomes(configuration, mails, followed)
+          : unusedSettings(configuration),
       ),
       diagnostics: [
         ...mails.unwritable.map(cannotBeKept),
@@ -201,7 +211,7 @@ function buildAlert(
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.take('mail-recipient'), value: address })),
-    origin: originOf(name, 'approximate', 'sends mail when a group starts or stops on a node', [
+    origin: createOrigin(name, 'approximate', 'sends mail when a group starts or stops on a node', [
       ...configurations.flatMap(alertLines).filter(isOn),
       ...recipients.map(({ from }) => from),
     ]),
@@ -222,7 +232,7 @@ function faultWords(owners: readonly NotifyOwner[], constraints: PlacementContex
 function alertLines(configuration: NodeConfiguration): BoundDirective[] {
   const { instances, syncGroups } = configuration;
   return [
-    ...globalLines(configuration, 'smtp_alert', 'smtp_alert_vrrp'),
+    ...findGlobalLines(configuration, 'smtp_alert', 'smtp_alert_vrrp'),
     ...[...instances, ...syncGroups].flatMap(({ directive }) => childrenNamed(directive, 'smtp_alert')),
   ];
 }
@@ -249,11 +259,11 @@ const noRecipient = {
 } as const;
 
 /** `followed`: the instances and sync groups that a group of Pacemaker moves with. */
-function sentFates(
+function assignSentMailOutcomes(
   configuration: NodeConfiguration,
   { lost }: MailAcrossNodes,
   followed: ReadonlySet<BoundDirective>,
-): RuleFate[] {
+): RuleOutcome[] {
   const { instances, syncGroups } = configuration;
   const unfollowed = new Set(
     [...instances, ...syncGroups]
@@ -275,18 +285,19 @@ function sentFates(
   return [
     ...alertLines(configuration).flatMap((line) =>
       isOn(line)
-        ? fatesInWords([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
+        ? attachOutcome([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
         : noneSent(line),
     ),
     ...mailLines(configuration, 'router_id').flatMap((line) =>
-      fatesInWords([line], nothing ?? settingFate(line, recipients, lost)),
+      attachOutcome([line], nothing ?? settingOutcome(line, recipients, lost)),
     ),
   ];
 }
 
-const noneSent = (line: BoundDirective) => fatesOf([line], 'not-needed', 'No mail was sent, and none is.');
+const noneSent = (line: BoundDirective) =>
+  assignOutcome([line], 'not-needed', 'No mail was sent, and none is.');
 
-function settingFate(
+function settingOutcome(
   line: BoundDirective,
   recipients: readonly MailRecipient[],
   lost: readonly BoundDirective[],
@@ -313,7 +324,7 @@ function settingFate(
 }
 
 /** The mail settings of a node whose instances send none. */
-function unusedSettings(configuration: NodeConfiguration): RuleFate[] {
+function unusedSettings(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks
     ? ' If Keepalived stays as the checker of real servers, it still uses these settings for mail about them.'
@@ -326,8 +337,8 @@ function unusedSettings(configuration: NodeConfiguration): RuleFate[] {
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about its addresses.'
         : 'No instance asks for mail with smtp_alert, so Keepalived sent none about its addresses.';
   return [
-    ...fatesOf(mailLines(configuration), 'not-needed', `${reason}${rest}`),
-    ...asked.flatMap((line) => (isOn(line) ? fatesOf([line], 'not-needed', reason) : noneSent(line))),
+    ...assignOutcome(mailLines(configuration), 'not-needed', `${reason}${rest}`),
+    ...asked.flatMap((line) => (isOn(line) ? assignOutcome([line], 'not-needed', reason) : noneSent(line))),
   ];
 }
 

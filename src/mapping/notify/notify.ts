@@ -6,32 +6,32 @@ import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-conf
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import {
+  assignOutcome,
   type Contribution,
-  clonedOn,
-  cloneOf,
-  fatesOf,
-  globalLines,
-  ignoringFailures,
-  originOf,
+  cloneOnNodes,
+  createClone,
+  createFailureIgnoringOperations,
+  createOrigin,
+  createPrimitive,
+  findGlobalLines,
   placesOf,
-  primitive,
-  type RuleFate,
+  type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { hasFifo, isRun, type MovingGroup } from '../model/moving-group.ts';
+import { hasFifo, isEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
   accountWords,
   fifosOf,
+  findOwnersToNotify,
   type NotifyMember,
   type NotifyOwner,
   notifyOwners,
   notifyParameters,
-  ownersToTell,
 } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { cloudCallOf, cloudFindings, cloudReason } from './cloud-addresses.ts';
+import { cloudReason, findCloudCall, reportCloudCalls } from './cloud-addresses.ts';
 import { watchServices } from './services-for-notify.ts';
 
 const name = 'notify';
@@ -41,12 +41,12 @@ export const notify: Rule<PlacementContext> = {
   sentence:
     'a notify script is run by a cloned agent that keeps the state of each node; a member of the group notifies it of moves',
   apply(context) {
-    const owners = ownersToTell(context.cluster, context.groups, context.services.replaced);
+    const owners = findOwnersToNotify(context.cluster, context.groups, context.services.replaced);
     const moving = new Set(context.groups.map(({ source }) => source));
     return [
       ...owners.map((owner) => buildNotify(owner, context)),
-      ...owners.flatMap((owner) => cloudFindings(owner, context.options.companion)),
-      { fates: unusedDeletions(owners, context) },
+      ...owners.flatMap((owner) => reportCloudCalls(owner, context.options.companion)),
+      { outcomes: unusedDeletions(owners, context) },
       ...context.cluster.groups.filter((group) => !moving.has(group)).map(notCarriedOver),
     ];
   },
@@ -60,47 +60,56 @@ function buildNotify(owner: NotifyOwner, context: PlacementContext): Contributio
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
   const watched = watchServices(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
-  const scripts = primitive({
+  const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
     attributes: notifyParameters(owner, cluster, constraints, watched.ruleWords),
-    operations: ignoringFailures('5s'),
-    origin: originOf(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
+    operations: createFailureIgnoringOperations('5s'),
+    origin: createOrigin(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
   });
-  const messenger = primitive({
+  const messenger = createPrimitive({
     id: member,
     agent: 'ocf:kp2pcm:notify',
     attributes: { tell: id },
-    operations: ignoringFailures('10s'),
-    origin: originOf(name, 'equivalent', `notifies ${id} when the group starts or stops on a node`, lines),
+    operations: createFailureIgnoringOperations('10s'),
+    origin: createOrigin(
+      name,
+      'equivalent',
+      `notifies ${id} when the group starts or stops on a node`,
+      lines,
+    ),
   });
   return {
-    ...clonedOn(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
-    resources: [scripts, messenger, cloneOf(scripts)],
+    ...cloneOnNodes(scripts, group.nodes, cluster, (node) => `${node} does not configure ${owner.name}`),
+    resources: [scripts, messenger, createClone(scripts)],
     orders: watched.orders,
     groupMembers: [{ group: group.id, place: 'notify', members: [member] }],
-    fates: scriptFates(owner, id, options.companion),
+    outcomes: assignScriptOutcomes(owner, id, options.companion),
   };
 }
 
-function scriptFates({ members }: NotifyOwner, id: string, companion: Companion | undefined): RuleFate[] {
+function assignScriptOutcomes(
+  { members }: NotifyOwner,
+  id: string,
+  companion: Companion | undefined,
+): RuleOutcome[] {
   return members.flatMap(({ configured }) => [
-    ...configured.scripts.filter(isRun).flatMap((script) => {
+    ...configured.scripts.filter(isEventSupported).flatMap((script) => {
       const { event, from } = script;
-      const isCloud = cloudCallOf(script, companion) !== undefined;
-      const fate = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
+      const isCloud = findCloudCall(script, companion) !== undefined;
+      const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
       const reason = `${id} runs it ${whens[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
-      return fatesOf([from], fate, reason, isCloud ? cloudWayOut : failedAddresses);
+      return assignOutcome([from], kind, reason, isCloud ? cloudWayOut : failedAddresses);
     }),
-    ...fatesOf([bareDeleted(configured)], 'equivalent', `${id} reports DELETED ${whens.deleted}.`),
+    ...assignOutcome([bareDeleted(configured)], 'equivalent', `${id} reports DELETED ${whens.deleted}.`),
   ]);
 }
 
 /** Lines without effect, since there is neither a script nor a FIFO to notify. */
-function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext): RuleFate[] {
+function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext): RuleOutcome[] {
   const used = new Set(told.flatMap(({ members }) => members.map(({ configured }) => configured.directive)));
   const members = groups.flatMap(notifyOwners).flatMap(({ members }) => members);
-  return fatesOf(
+  return assignOutcome(
     members.flatMap(({ configured }) => (used.has(configured.directive) ? [] : bareDeleted(configured))),
     'not-needed',
     'It made Keepalived report DELETED instead of FAULT when a reload had removed the instance. No script and no FIFO is notified.',
@@ -134,13 +143,13 @@ function notCarriedOver(group: FailoverGroup): Contribution {
   const instances = configuredIn(group);
   const configured = [...instances, ...group.syncGroups.map((syncGroup) => syncGroup.configured)];
   const lines = configured.flatMap(({ notifyScripts }) =>
-    notifyScripts.filter(isRun).map(({ from }) => from),
+    notifyScripts.filter(isEventSupported).map(({ from }) => from),
   );
   const [first] = lines;
   if (!first) return {};
   const detail = `The addresses of ${group.name} are in other groups, so no group in Pacemaker moves with it.`;
   return {
-    fates: fatesOf(
+    outcomes: assignOutcome(
       [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
       'manual',
       `Nothing runs this command after the migration. ${detail}`,
@@ -169,7 +178,7 @@ export const notifyFifo: Rule = {
     const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildFifo(variant, context)),
-      { fates: configurations.flatMap(otherFates) },
+      { outcomes: configurations.flatMap(assignOtherOutcomes) },
       ...context.emptied.map((group) => reportUnwrittenStates(group, context)),
     ];
   },
@@ -189,7 +198,7 @@ function configuredFifos(configuration: NodeConfiguration) {
     const given = Object.entries(attributes).filter(([, value]) => value !== '');
     const isCommon = index === 0 && configuration.globals.notifyFifo.path !== undefined;
     const keyword = isCommon ? 'notify_fifo' : 'vrrp_notify_fifo';
-    const lines = globalLines(configuration, keyword, `${keyword}_script`);
+    const lines = findGlobalLines(configuration, keyword, `${keyword}_script`);
     return {
       attributes: Object.fromEntries(given),
       path,
@@ -208,8 +217,8 @@ function buildFifo(
   const id = ids.take(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
-  const origin = originOf(fifoRuleName, 'equivalent', why, lines);
-  const agent = primitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
+  const origin = createOrigin(fifoRuleName, 'equivalent', why, lines);
+  const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
   // A peer whose configuration is not known runs it too.
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
   const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
@@ -217,8 +226,8 @@ function buildFifo(
     ? `The agent ${id} creates the FIFO, keeps it open and starts the script; the agents of the instances write the lines.`
     : `The agent ${id} creates the FIFO and keeps it open; the agents of the instances write the lines. The configuration names no reader, so the cluster starts none.`;
   return {
-    ...clonedOn(agent, having, cluster, (node) => `${node} does not configure ${path} like this`),
-    fates: fatesOf(lines, 'equivalent', reason),
+    ...cloneOnNodes(agent, having, cluster, (node) => `${node} does not configure ${path} like this`),
+    outcomes: assignOutcome(lines, 'equivalent', reason),
     manualSteps: hasReader ? [] : [describeReaderStep(path, lines)],
   };
 }
@@ -236,28 +245,32 @@ function describeReaderStep(path: string, lines: readonly BoundDirective[]): Man
 /** All lines that configure the FIFOs of a node. */
 function linesOf(configuration: NodeConfiguration) {
   const keywords = ['notify_fifo', 'notify_fifo_script', 'vrrp_notify_fifo', 'vrrp_notify_fifo_script'];
-  return globalLines(configuration, ...keywords);
+  return findGlobalLines(configuration, ...keywords);
 }
 
-/** Fates of lines about changed priorities, and of lines without effect because there is no FIFO. */
-function otherFates(configuration: NodeConfiguration): RuleFate[] {
+/** Outcomes of lines about changed priorities, and of lines without effect because there is no FIFO. */
+function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const changes = [
-    ...globalLines(configuration, ...keywords),
+    ...findGlobalLines(configuration, ...keywords),
     ...owners.flatMap(({ directive }) => childrenNamed(directive, ...keywords)),
   ];
   const used = new Set(configuredFifos(configuration).flatMap(({ lines }) => lines));
   const unused = linesOf(configuration).filter((line) => !used.has(line));
   return [
-    ...fatesOf(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
+    ...assignOutcome(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
     ...(hasFifo(configuration)
-      ? fatesOf(
+      ? assignOutcome(
           changes,
           'equivalent',
           'The agent of the instance writes such a line within five seconds of the change.',
         )
-      : fatesOf(changes, 'not-needed', 'There is no FIFO to which changed priorities would be written.')),
+      : assignOutcome(
+          changes,
+          'not-needed',
+          'There is no FIFO to which changed priorities would be written.',
+        )),
   ];
 }
 

@@ -1,9 +1,9 @@
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { Order } from '../../plan/plan.ts';
-import { originOf } from '../contribution.ts';
+import { createOrigin } from '../contribution.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import type { AskedService, SettledServices } from '../model/settled-services.ts';
-import { startsAfter } from '../ordering.ts';
+import { createOptionalStartOrder } from '../ordering.ts';
 
 /**
  * Lets the notify agent of a group derive FAULT and the priority from the clones that replace the group's checks.
@@ -21,8 +21,8 @@ export function watchServices(
     ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...stateAndScore(check)]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node that starts does not report FAULT`;
-      const origin = originOf('notify', 'equivalent', why, definitions);
-      return startsAfter(`${id}-clone`, `${notifier}-clone`, origin);
+      const origin = createOrigin('notify', 'equivalent', why, definitions);
+      return createOptionalStartOrder(`${id}-clone`, `${notifier}-clone`, origin);
     }),
   };
 }

@@ -3,12 +3,24 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { configuredIn, type MemberOf } from '../../cluster/failover-cluster.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { type Contribution, clonedOn, fatesOf, originOf, primitive } from '../contribution.ts';
+import {
+  assignOutcome,
+  type Contribution,
+  cloneOnNodes,
+  createOrigin,
+  createPrimitive,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { basesOf, scoresOf, stays, takingAtStart, waitsOf } from '../model/scores.ts';
-import { adjustmentOn, trackingOf } from '../model/tracking.ts';
-import { startsAfter } from '../ordering.ts';
+import {
+  computeBaseScores,
+  computeNodeScores,
+  computePreemptDelays,
+  decideStickiness,
+  findMembersPreemptingAtStart,
+} from '../model/scores.ts';
+import { computeWeightRange, trackingOf } from '../model/tracking.ts';
+import { createOptionalStartOrder } from '../ordering.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
 export const preemption: Rule = {
@@ -16,10 +28,10 @@ export const preemption: Rule = {
   sentence: 'nopreempt becomes stickiness of the group, the default preempt becomes stickiness 0',
   apply({ groups }) {
     return groups.map((group) => {
-      const { sticky, exact } = stays(group);
+      const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? stickinessOf(group) : 0;
       const mixture = exact ? undefined : mixtureIn(group, sticky);
-      const atStart = takingAtStart(group);
+      const atStart = findMembersPreemptingAtStart(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
         ? `Stickiness ${stickiness} of the group: it stays where it is when the preferred node returns.`
@@ -27,10 +39,15 @@ export const preemption: Rule = {
       const reason = mixture ? [effect, mixture.example] : [effect];
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
-        fates: configuredIn(group.source).flatMap((configured) => {
+        outcomes: configuredIn(group.source).flatMap((configured) => {
           const words = starting.has(configured) ? [...reason, afterStart] : reason;
-          const fate = words.length === 1 ? 'equivalent' : 'approximate';
-          return fatesOf([configured.preempts.from], fate, words.join(' '), mixture?.wayOut ?? stayOrReturn);
+          const kind = words.length === 1 ? 'equivalent' : 'approximate';
+          return assignOutcome(
+            [configured.preempts.from],
+            kind,
+            words.join(' '),
+            mixture?.wayOut ?? stayOrReturn,
+          );
         }),
         diagnostics: [...(mixture ? [mixture.diagnostic] : []), ...atStart.map(returnsAtStart)],
       };
@@ -59,7 +76,7 @@ function returnsAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnosti
  */
 function stickinessOf(group: MovingGroup): number {
   const { effects } = trackingOf(group.source);
-  const weights = group.nodes.map((node) => adjustmentOn(effects, node));
+  const weights = group.nodes.map((node) => computeWeightRange(effects, node));
   const reach = weights.reduce((sum, weight) => sum + weight.reach, 0);
   const needed = 255 + reach + Math.max(0, ...weights.map(({ constant }) => Math.abs(constant)));
   const members = Math.max(1, new Set(group.addresses.map(({ id }) => id)).size);
@@ -129,7 +146,7 @@ function ofNodes(group: string, instances: readonly VrrpInstance[], sticky: bool
   };
 }
 
-type Waits = ReturnType<typeof waitsOf>;
+type Waits = ReturnType<typeof computePreemptDelays>;
 
 const name = 'preempt-delay';
 
@@ -139,7 +156,7 @@ export const preemptDelay: Rule<PlacementContext> = {
     'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers its score',
   apply(context) {
     return context.groups.flatMap((group) => {
-      const waits = waitsOf(group);
+      const waits = computePreemptDelays(group);
       const told = tellOfDelays(group, waits.length > 0, differences(group, waits, context));
       return waits.length > 0 ? [...wait(group, waits, context), told] : [told];
     });
@@ -168,7 +185,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
       delayS > 0
         ? `${attribute} is 1 for ${delayS} s after a start or FAULT, then 0`
         : `${attribute} is 0: no preempt_delay there`;
-    const agent = primitive({
+    const agent = createPrimitive({
       id: ids.take(`wait-${id}${place === 0 ? '' : `-${first}`}`),
       agent: 'ocf:kp2pcm:preempt-delay',
       attributes: {
@@ -178,24 +195,29 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: originOf(name, 'equivalent', says, lines),
+      origin: createOrigin(name, 'equivalent', says, lines),
     });
     const nodes = alike.map(({ node }) => node);
-    const onNodes = clonedOn(agent, nodes, cluster, (node) => `${node} has another delay for ${id}, or none`);
+    const onNodes = cloneOnNodes(
+      agent,
+      nodes,
+      cluster,
+      (node) => `${node} has another delay for ${id}, or none`,
+    );
     // Where a node leaves, the group goes before the agent does, so that no attribute of an active node is left behind.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
-    return { ...onNodes, orders: [startsAfter(`${agent.id}-clone`, id, leaving)] };
+    return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
   });
   const rule: Constraint = {
     kind: 'rule',
     id: `${id}-wait`,
     resource: id,
-    score: basesOf(group).waiting,
+    score: computeBaseScores(group).waiting,
     attribute,
     // A node that has just come has no attribute yet, and must not take the group before the agent has started there.
     operation: 'ne',
     value: '0',
-    origin: originOf(name, 'equivalent', 'a node that waits takes the group from no other node', lines),
+    origin: createOrigin(name, 'equivalent', 'a node that waits takes the group from no other node', lines),
   };
   return [{ constraints: [rule] }, ...agents];
 }
@@ -241,32 +263,32 @@ function differences(group: MovingGroup, waits: Waits, { services }: RuleContext
 /** `pcs resource move` leaves a constraint in versions before 0.11 (pcs-by-version), which clear takes away. */
 function returnByHand(group: MovingGroup): string {
   const { id } = group;
-  const [best] = scoresOf(group).sort((one, other) => other.score - one.score);
+  const [best] = computeNodeScores(group).sort((one, other) => other.score - one.score);
   return `Nothing needs doing if the group may move at these moments. Otherwise put nopreempt (with state BACKUP) on all nodes, translate again, and bring the group back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
 }
 
 function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly string[]): Contribution {
   const text = reasons.map((reason) => `${reason[0]?.toUpperCase()}${reason.slice(1)}.`);
-  const { waiting } = basesOf(group);
+  const { waiting } = computeBaseScores(group);
   if (isWaiting)
     text.unshift(`After a start or FAULT a node waits: its score for ${group.id} is ${-waiting} less.`);
-  const fate = reasons.length > 0 ? 'approximate' : 'equivalent';
+  const kind = reasons.length > 0 ? 'approximate' : 'equivalent';
   const wayOut = isWaiting
     ? returnByHand(group)
     : 'Nothing needs doing if the group is to stay where it is. If it is to go back after the delay, remove nopreempt on every node, and translate again.';
   const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
-  const fates = delays.flatMap(({ from, value }) =>
+  const outcomes = delays.flatMap(({ from, value }) =>
     value === 0
-      ? fatesOf([from], 'exact', 'No delay, as in Keepalived.')
-      : fatesOf([from], fate, text.join(' '), wayOut),
+      ? assignOutcome([from], 'exact', 'No delay, as in Keepalived.')
+      : assignOutcome([from], kind, text.join(' '), wayOut),
   );
   const delay = delays.find(({ from, value }) => from && value > 0);
-  if (!delay || reasons.length === 0) return { fates };
+  if (!delay || reasons.length === 0) return { outcomes };
   const inPart = report(pacemakerFindings.preemptDelayInPart, {
     summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
     detail: `The difference: ${reasons.join('; ')}.`,
     at: delay.from?.directive.span,
     help: 'if that matters, use nopreempt and move the group back manually',
   });
-  return { fates, diagnostics: [inPart] };
+  return { outcomes, diagnostics: [inPart] };
 }

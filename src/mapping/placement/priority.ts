@@ -3,11 +3,11 @@ import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import { locationId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { fatesOf, onlyOn, originOf, type RuleFate } from '../contribution.ts';
+import { assignOutcome, banFromOtherNodes, createOrigin, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { type NodeScore, scoresOf } from '../model/scores.ts';
-import { adjustmentOn, type TrackEffect, trackingOf } from '../model/tracking.ts';
+import { computeNodeScores, type NodeScore } from '../model/scores.ts';
+import { computeWeightRange, type TrackEffect, trackingOf } from '../model/tracking.ts';
 import type { Rule } from '../rule.ts';
 
 const name = 'priority';
@@ -17,7 +17,7 @@ export const priority: Rule = {
   sentence: 'a priority becomes a location score of the group on that node; other nodes are excluded',
   apply({ cluster, groups }) {
     return groups.map((group) => {
-      const scores = scoresOf(group);
+      const scores = computeNodeScores(group);
       const lines = configuredIn(group.source).map(({ directive }) => directive);
       const preferences = scores.map((entry): Constraint => {
         const { node, score, instance } = entry;
@@ -29,18 +29,18 @@ export const priority: Rule = {
           resource: group.id,
           node,
           score,
-          origin: originOf(name, fidelity, whyOf(group, entry), from),
+          origin: createOrigin(name, fidelity, whyOf(group, entry), from),
         };
       });
       const why = 'does not configure it: without this rule it would take over when the others fail';
-      const bans = onlyOn(group.id, group.nodes, cluster, (node) =>
-        originOf(name, 'exact', `${node} ${why}`, lines),
+      const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
+        createOrigin(name, 'exact', `${node} ${why}`, lines),
       );
       const differing = differingPriorities(group);
       const clamps = clampLost(group);
       return {
         constraints: [...preferences, ...bans],
-        fates: priorityFates(group, scores, differing.length > 0, clamps.length > 0),
+        outcomes: assignPriorityOutcomes(group, scores, differing.length > 0, clamps.length > 0),
         diagnostics: [...differing, ...clamps],
       };
     });
@@ -58,31 +58,32 @@ function whyOf({ id, following }: MovingGroup, { priority: given, score, instanc
     : `priority ${given}, raised so that no score can fall below zero`;
 }
 
-function priorityFates(
+function assignPriorityOutcomes(
   { id, source, following }: MovingGroup,
   scores: readonly NodeScore[],
   differ: boolean,
   clamps: boolean,
-): RuleFate[] {
+): RuleOutcome[] {
   return membersOf(source).flatMap(({ node, configured }) => {
     const entry = scores.find((candidate) => candidate.node === node);
     const { from, value } = configured.priority;
     if (following) {
       const reason = `The addresses of ${id} are where ${following.follows.value} is promoted, whatever the priority.`;
-      return fatesOf([from], 'equivalent', reason);
+      return assignOutcome([from], 'equivalent', reason);
     }
     if (differ && entry?.instance !== configured) {
       const reason = `The group moves as one and follows the priority of ${entry?.instance?.name}, its first instance.`;
-      return fatesOf([from], 'approximate', reason, samePriority);
+      return assignOutcome([from], 'approximate', reason, samePriority);
     }
     const owner =
       value === ownerPriority
         ? ' Priority 255 means that the node owns the address; in Pacemaker it only has the highest score.'
         : '';
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
-    if (!clamps) return fatesOf([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
+    if (!clamps)
+      return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
     const wayOut = `Nothing needs doing if the higher score may decide. For equal nodes, as in Keepalived: ${withinEnds(trackingOf(source).effects)}, and translate again.`;
-    return fatesOf([from], 'approximate', `${reason} ${clampReason}`, wayOut);
+    return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, wayOut);
   });
 }
 
@@ -116,7 +117,7 @@ function differingPriorities(group: MovingGroup): Diagnostic[] {
 /** Keepalived stops at 1 and 254; two nodes that both could get beyond the same end would be equal there. */
 function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
   const { effects } = trackingOf(source);
-  const adjustments = new Map(nodes.map((node) => [node, adjustmentOn(effects, node)]));
+  const adjustments = new Map(nodes.map((node) => [node, computeWeightRange(effects, node)]));
   const ranges = membersOf(source).flatMap(({ node, configured: { priority: base, directive } }) => {
     const { lowest = 0, highest = 0 } = adjustments.get(node) ?? {};
     const at = (base.from ?? directive).directive.span;

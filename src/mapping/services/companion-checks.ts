@@ -8,7 +8,7 @@ import type { Located } from '../../companion/shape.ts';
 import { addressKey, parseIpAddress } from '../../keepalived/words/ip-address.ts';
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { groupNamed } from '../model/named-groups.ts';
+import { findGroupByName } from '../model/named-groups.ts';
 import { dataAgents, sharedTypes, systemdUnit } from '../model/placed-service.ts';
 import { buildResources, fsidsTwice } from './service-resources.ts';
 
@@ -108,7 +108,7 @@ function usedTwice(services: readonly Service[], groups: readonly MovingGroup[])
 
 function moveTogether({ place }: Service, { place: other }: Service, groups: readonly MovingGroup[]) {
   if (place.kind !== 'follows' || other.kind !== 'follows') return false;
-  return groupNamed(groups, place.instance.value) === groupNamed(groups, other.instance.value);
+  return findGroupByName(groups, place.instance.value) === findGroupByName(groups, other.instance.value);
 }
 
 function placeOf({ name, what }: Service) {

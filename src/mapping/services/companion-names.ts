@@ -7,7 +7,7 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { neededByGroup } from '../model/named-groups.ts';
+import { groupDependentsByResourceGroup } from '../model/named-groups.ts';
 import { trackingOf } from '../model/tracking.ts';
 
 /** Names in the companion file that do not exist, and names that are used twice. */
@@ -62,7 +62,7 @@ function unknown(what: string, known: readonly string[]) {
 }
 
 function neededTwice(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]): Diagnostic[] {
-  return neededByGroup(neededBy, groups).flatMap(({ needed }) =>
+  return groupDependentsByResourceGroup(neededBy, groups).flatMap(({ needed }) =>
     needed.flatMap(({ instance, score }, place) => {
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];

@@ -3,13 +3,13 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { type FateInWords, fateInWords } from '../../plan/plan.ts';
-import { type Contribution, nodesInWords, type RuleFate } from '../contribution.ts';
+import { type Contribution, formatNodeNames, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { serviceInWords } from '../model/placed-service.ts';
 import { type AskedService, keyOf, type SettledServices, scriptFilesOf } from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
-import { entryLineFates, fatesOfDefinition } from '../tracking/check-rule.ts';
+import { assignDefinitionOutcomes, assignEntryLineOutcomes } from '../tracking/check-rule.ts';
 import { circlesIn } from './companion-checks.ts';
 import { colocationsWith, runService } from './service.ts';
 
@@ -29,14 +29,14 @@ interface ServiceWords {
   readonly patient: string;
 }
 
-/** The fates of checks whose service the cluster runs instead, by default on every node. */
-function serviceFates(
+/** The outcomes of checks whose service the cluster runs instead, by default on every node. */
+function assignServiceOutcomes(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
-): RuleFate[] {
+): RuleOutcome[] {
   const counts = `One failed monitor of ${id} is enough, and Pacemaker tries again on the node after 60 s.`;
   return definitions.flatMap((definition) =>
-    fatesOfDefinition(definition, {
+    assignDefinitionOutcomes(definition, {
       fate: 'approximate',
       reason: `The cluster runs ${unit} itself, as ${id} ${where}: it starts, restarts and stops it; the check only asked whether it runs.`,
       wayOut: left,
@@ -60,17 +60,20 @@ export const coveredCheck: Rule = {
   apply({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
     return [...groupedBy(replaced, keyOf).values()].map((groups) => ({
-      fates: [...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []), ...groups.flatMap(entriesOf)],
+      outcomes: [
+        ...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []),
+        ...groups.flatMap(entriesOf),
+      ],
       diagnostics: [
         groups[0].service.found
-          ? becomesService(groups[0], nodesInWords(groups[0].nodes, cluster))
+          ? becomesService(groups[0], formatNodeNames(groups[0].nodes, cluster))
           : leftToService(groups),
       ],
     }));
   },
 };
 
-function definitionsOf({ service, unit, definitions }: AskedService): RuleFate[] {
+function definitionsOf({ service, unit, definitions }: AskedService): RuleOutcome[] {
   const id = service.name.value;
   const [leave, patient] = service.found
     ? [
@@ -81,7 +84,7 @@ function definitionsOf({ service, unit, definitions }: AskedService): RuleFate[]
         `remove ${id} from kp2pcm.yaml and translate again`,
         `set migration-threshold in \`meta\` of ${id} in kp2pcm.yaml, and translate again`,
       ];
-  return serviceFates(definitions, {
+  return assignServiceOutcomes(definitions, {
     id,
     unit,
     weight: service.found
@@ -92,13 +95,13 @@ function definitionsOf({ service, unit, definitions }: AskedService): RuleFate[]
   });
 }
 
-function entriesOf({ group, effects, service: { name, found }, score, weight }: AskedService): RuleFate[] {
+function entriesOf({ group, effects, service: { name, found }, score, weight }: AskedService): RuleOutcome[] {
   const words = fateInWords(
     score === weight ? 'equivalent' : 'approximate',
     `Colocation of ${group.id} with ${name.value}-clone: ${score === 'INFINITY' ? 'always' : score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
     `The configuration has ${weight === 'INFINITY' ? 'weight 0, which is INFINITY there' : `the weight ${weight}`}: write that in needed-by of ${name.value} to keep it.`,
   );
-  return effects.flatMap((effect) => entryLineFates(effect, group, words));
+  return effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, words));
 }
 
 function becomesService(
@@ -200,8 +203,8 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
   const entry = fateInWords('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
-    fates: [
-      ...serviceFates(isSpeaking ? definitions : [], {
+    outcomes: [
+      ...assignServiceOutcomes(isSpeaking ? definitions : [], {
         id,
         unit,
         weight: `${id} runs where the addresses are.`,
@@ -211,7 +214,7 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
         left: `If ${unit} should run on every node, ${asClone(found)}, and \`needed-by: ${instance}\`; then translate again.`,
         patient,
       }),
-      ...effects.flatMap((effect) => entryLineFates(effect, group, entry)),
+      ...effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
     ],
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
@@ -241,7 +244,7 @@ function asksEverywhere(found: AskedService): Contribution {
   const nowhere = `The addresses of ${instance} may only run where ${id} runs, and ${id} only starts where they are: neither can move to another node.`;
   const better = 'With this weight, the active node always has an advantage over the others.';
   return {
-    fates: effects.flatMap((effect) => entryLineFates(effect, group, entry)),
+    outcomes: effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
     diagnostics: [
       report(pacemakerFindings.checkOfFollowing, {
         summary: `${asks} on every node for ${id}, which runs only where ${place} is active`,

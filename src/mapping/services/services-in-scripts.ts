@@ -4,7 +4,13 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { ActingScript, NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { scriptFileOf } from '../../keepalived/tracking/keepalived-calls.ts';
 import { lineOf, type ManualStep } from '../../plan/plan.ts';
-import { type Contribution, fatesOf, nodesInWords, placesOf, type RuleFate } from '../contribution.ts';
+import {
+  assignOutcome,
+  type Contribution,
+  formatNodeNames,
+  placesOf,
+  type RuleOutcome,
+} from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { type PlacedService, serviceInWords } from '../model/placed-service.ts';
@@ -29,18 +35,18 @@ export const notifiedService: Rule = {
   },
 };
 
-/** The fate of a script that is replaced by a service of the cluster. */
-function scriptFate({ script, call, service, group, stopsInBackup }: CalledService): RuleFate[] {
+/** The outcome of a script that is replaced by a service of the cluster. */
+function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledService): RuleOutcome[] {
   const { event, from } = script;
   const is = `${serviceInWords(service)} is the service that it`;
   const stopped = `${is} stopped: the cluster stops it when the addresses of ${group.id} leave the node.`;
   const started = `${is} started: the cluster starts it where the addresses of ${group.id} are, and restarts it when it fails.`;
-  if (event !== 'master') return fatesOf([from], 'equivalent', stopped);
-  if (stopsInBackup) return fatesOf([from], 'equivalent', started);
+  if (event !== 'master') return assignOutcome([from], 'equivalent', stopped);
+  if (stopsInBackup) return assignOutcome([from], 'equivalent', started);
   const wayOut = service.found
     ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml; or translate without \`--manage-services\`, and the script is run as before.`
     : `write \`clone: true\` for ${service.name.value} in kp2pcm.yaml, without follows, remove ${call.unit} from the notify scripts, and translate again.`;
-  return fatesOf(
+  return assignOutcome(
     [from],
     'approximate',
     `${started} In BACKUP the service continued to run; the cluster stops it there.`,
@@ -97,10 +103,10 @@ export const coveredScript: Rule = {
     // Nodes that share a file share the line.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
     const starts = {
-      fates: replaced.flatMap(scriptFate),
+      outcomes: replaced.flatMap(scriptOutcome),
       diagnostics: [
         ...[...groupedBy(replaced, ({ service }) => service).values()].map(([first]) =>
-          leftToService(first, nodesInWords(first.group.nodes, cluster)),
+          leftToService(first, formatNodeNames(first.group.nodes, cluster)),
         ),
         ...[...lines.values()].map(([first]) => stillRun(first)),
       ],

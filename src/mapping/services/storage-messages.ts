@@ -1,19 +1,19 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
-import { type Contribution, fatesOf } from '../contribution.ts';
+import { assignOutcome, type Contribution } from '../contribution.ts';
 import { findStorage, isSamePath } from '../model/found-storage.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { filesystemOf, type StorageScript } from '../model/storage-scripts.ts';
 import type { RuleContext } from '../rule.ts';
-import { isFenced } from '../rule.ts';
+import { isFencingEnabled } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
 
 /** Reports disks and NFS servers that the scripts manage, and gives outcomes to the scripts that services replace. */
 export function reportStorage(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
   return {
-    fates: storageScripts.flatMap(({ script, group, services }) =>
-      fatesOf(
+    outcomes: storageScripts.flatMap(({ script, group, services }) =>
+      assignOutcome(
         [script.from],
         'equivalent',
         `The script only manages the storage of ${services.join(' and ')}. The cluster starts that before the VIPs of ${group.id} and stops it after them.`,
@@ -47,7 +47,7 @@ function reportUnmanaged(group: MovingGroup, context: RuleContext): Diagnostic[]
     ),
   );
   const block = nfsLine ? 'nfs' : 'filesystem';
-  const isSafe = isFenced(context);
+  const isSafe = isFencingEnabled(context);
   const mounts = unmanaged.map(({ device, directory, from }) =>
     report(isSafe ? storageFindings.mountInScript : storageFindings.mountWithoutFencing, {
       summary: `a notify script of ${name} mounts ${device ?? directory}${isSafe ? '' : ', and the cluster has no fencing'}`,

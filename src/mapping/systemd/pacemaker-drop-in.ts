@@ -1,7 +1,7 @@
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
-import { fatesOf, globalLines, type RuleFate } from '../contribution.ts';
+import { assignOutcome, findGlobalLines, type RuleOutcome } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 
 export const processScripts: Rule = {
@@ -17,7 +17,10 @@ export const processScripts: Rule = {
     return {
       // Once if every node of the cluster has the same.
       files: isShared ? configurations.slice(0, 1).flatMap(dropIn) : own,
-      fates: cluster.configurations.flatMap((node) => [...processScriptFates(node), ...delayFates(node)]),
+      outcomes: cluster.configurations.flatMap((node) => [
+        ...assignProcessScriptOutcomes(node),
+        ...assignDelayOutcomes(node),
+      ]),
     };
   },
 };
@@ -59,12 +62,12 @@ function dropIn({ globals }: NodeConfiguration): PlanFile[] {
   return [{ path: dropInPath, mode: '0644', content, why }];
 }
 
-function delayFates({ globals }: NodeConfiguration): RuleFate[] {
+function assignDelayOutcomes({ globals }: NodeConfiguration): RuleOutcome[] {
   const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) delays its start by the same time: meanwhile the node is a member of the cluster, but takes no address.`;
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
-      ? fatesOf([from], 'equivalent', reason)
-      : fatesOf([from], 'not-needed', 'There is nothing to wait for.'),
+      ? assignOutcome([from], 'equivalent', reason)
+      : assignOutcome([from], 'not-needed', 'There is nothing to wait for.'),
   );
 }
 
@@ -80,14 +83,14 @@ function commandLine(script: NonNullable<NodeConfiguration['globals']['startupSc
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 
-function processScriptFates(configuration: NodeConfiguration): RuleFate[] {
+function assignProcessScriptOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const { globals } = configuration;
   return (['startup', 'shutdown'] as const).flatMap((when) => {
     const script = when === 'startup' ? globals.startupScript : globals.shutdownScript;
-    const timeouts = globalLines(configuration, `${when}_script_timeout`);
-    if (!script) return fatesOf(timeouts, 'not-needed', 'There is no script for this timeout.');
+    const timeouts = findGlobalLines(configuration, `${when}_script_timeout`);
+    if (!script) return assignOutcome(timeouts, 'not-needed', 'There is no script for this timeout.');
     const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
     const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) runs it ${moment}, limited by its timeout.`;
-    return fatesOf([script.from, ...timeouts], 'equivalent', reason);
+    return assignOutcome([script.from, ...timeouts], 'equivalent', reason);
   });
 }

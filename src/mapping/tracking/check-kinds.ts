@@ -11,11 +11,11 @@ import type {
 } from '../../keepalived/tracking/tracked-objects.ts';
 import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
-import { type Contribution, fatesOf, originOf, retriedAfterFailure } from '../contribution.ts';
+import { assignOutcome, type Contribution, createOrigin, retriedAfterFailure } from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { basesOf } from '../model/scores.ts';
+import { computeBaseScores } from '../model/scores.ts';
 import {
   type Checks,
   checkKeyOf,
@@ -29,7 +29,7 @@ import {
 import type { PlacementContext, Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { type CheckKind, checkRule, entryLineFates, type WatchingAgent } from './check-rule.ts';
+import { assignEntryLineOutcomes, type CheckKind, checkRule, type WatchingAgent } from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
 const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
@@ -72,7 +72,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
   noun: 'script',
   keyword: 'vrrp_script',
-  fate: ({ id, attribute }) => ({
+  outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} runs it on each node and sets the attribute ${attribute}.`,
     lines: {
@@ -112,7 +112,7 @@ const files: CheckKind<TrackedFile> = {
   }),
   noun: 'tracked file',
   keyword: 'track_file',
-  fate: ({ id, attribute }) => ({
+  outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
     reason: `The agent ${id} reads the file each second, and sets the attribute ${attribute}.`,
     lines: {
@@ -148,7 +148,7 @@ const processes: CheckKind<TrackedProcess> = {
   states: { up: ['eq', '0', 'runs'], down: ['eq', '1', 'does not run'] },
   noun: 'process',
   keyword: 'vrrp_track_process',
-  fate: ({ id }) => {
+  outcome: ({ id }) => {
     const counts = `The number of processes that ${id} expects.`;
     const waits = `How long ${id} waits before a change has an effect, in whole seconds.`;
     return {
@@ -210,7 +210,7 @@ const sessions: CheckKind<BfdInstance> = {
   states: { up: ['eq', '1', 'answers'], down: ['lt', '1', 'does not answer'] },
   noun: 'BFD session',
   unwatched: { ...isDown, lines: {}, rest: isDown },
-  fate: ({ id, definition: { session } }) => {
+  outcome: ({ id, definition: { session } }) => {
     const differs = {
       fate: 'approximate' as const,
       reason: `Pacemaker has no BFD. ${id} pings the neighbour each second and, by its settings, notices a failure within about 2 to 4 seconds; the session noticed it after ${session && detectionMs(session)} ms. Whether the neighbour forwards packets is not tested.`,
@@ -255,7 +255,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   },
   states: { up: ['eq', '1', 'gets an answer'], down: ['lt', '1', 'gets no answer'] },
   noun: 'script',
-  fate: ({ id }) => {
+  outcome: ({ id }) => {
     const differs = {
       fate: 'approximate' as const,
       reason: `${id} pings the host each second with three packets, of which one answer is enough, and by its settings notices a failure within about 2 to 4 seconds; interval, timeout, rise and fall are not used.`,
@@ -277,7 +277,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
 };
 
 /** Names the checks that the groups need, in order of first use. */
-export function nameChecks(
+export function buildChecks(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
   ids: ElementIds,
@@ -358,9 +358,9 @@ function variantsOf<One extends Definition>(
 /** Tracked objects become agents, node attributes and location rules. */
 export const trackRules: readonly Rule[] = [
   checkRule(scripts, ({ groups }) => ({
-    fates: groups
+    outcomes: groups
       .flatMap(({ source }) => trackingOf(source).dropped)
-      .flatMap(({ from, reason }) => fatesOf([from], 'ignored', reason)),
+      .flatMap(({ from, reason }) => assignOutcome([from], 'ignored', reason)),
   })),
   trackInterface,
   checkRule(files),
@@ -387,12 +387,12 @@ function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
       ? 'so it has no effect'
       : `which the score of ${id} on ${node} includes`;
   const reason = `The session is never opened and always down, ${counts}.`;
-  const origin = originOf('track-bfd', 'exact', `the BFD session ${name} is never up there`, from);
+  const origin = createOrigin('track-bfd', 'exact', `the BFD session ${name} is never up there`, from);
   return {
     constraints: isBanned
       ? [{ kind: 'avoids', id: locationId(id, node, score), resource: id, node, origin }]
       : [],
-    fates: entryLineFates(effect, group, { fate: 'exact', reason }),
+    outcomes: assignEntryLineOutcomes(effect, group, { fate: 'exact', reason }),
   };
 }
 
@@ -443,10 +443,10 @@ export const firstReport: Rule<PlacementContext> = {
           kind: 'unreported',
           id: `${group.id}-unreported${isAlike ? '' : `-${node}`}`,
           resource: group.id,
-          score: basesOf(group).unreported,
+          score: computeBaseScores(group).unreported,
           attributes,
           ...(!isAlike && { node }),
-          origin: originOf(name, 'equivalent', why, []),
+          origin: createOrigin(name, 'equivalent', why, []),
         };
       });
       return { constraints };

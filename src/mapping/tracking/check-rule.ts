@@ -6,13 +6,13 @@ import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import type { Constraint, FateInWords, LocationRule, Origin } from '../../plan/plan.ts';
 import {
-  clonedOn,
-  fatesInWords,
-  fatesOf,
-  originOf,
+  assignOutcome,
+  attachOutcome,
+  cloneOnNodes,
+  createOrigin,
+  createPrimitive,
   type PrimitiveParts,
-  primitive,
-  type RuleFate,
+  type RuleOutcome,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -30,72 +30,77 @@ import {
 } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
-/** The fate of a block that defines a tracked object, and of its lines by their keywords; a reason alone means equivalent. */
-type DefinitionFate = FateInWords & {
+/** The outcome of a block that defines a tracked object, and of its lines by their keywords; a reason alone means equivalent. */
+type DefinitionOutcome = FateInWords & {
   readonly lines: Readonly<Record<string, string | FateInWords>>;
-  /** The fate of all other lines; if absent, they have their default fate. */
+  /** The outcome of all other lines; if absent, they have their default outcome. */
   readonly rest?: FateInWords;
 };
 
-export function fatesOfDefinition(
+export function assignDefinitionOutcomes(
   directive: BoundDirective,
-  { lines, rest, ...own }: DefinitionFate,
-): RuleFate[] {
+  { lines, rest, ...own }: DefinitionOutcome,
+): RuleOutcome[] {
   return [
-    ...fatesInWords([directive], own),
+    ...attachOutcome([directive], own),
     ...directive.children.flatMap((child) => {
       const line = entryIn(lines, child.directive.words[0].value) ?? rest;
       if (line === undefined) return [];
-      return typeof line === 'string' ? fatesOf([child], 'equivalent', line) : fatesInWords([child], line);
+      return typeof line === 'string'
+        ? assignOutcome([child], 'equivalent', line)
+        : attachOutcome([child], line);
     }),
   ];
 }
 
-/** One fate for each line of an entry. A weight on some members only has another effect, since it applies to the whole group. */
-export function entryLineFates(
+/** One outcome for each line of an entry. A weight on some members only has another effect, since it applies to the whole group. */
+export function assignEntryLineOutcomes(
   { from }: TrackEffect,
   { source }: MovingGroup,
   words: FateInWords,
-): RuleFate[] {
+): RuleOutcome[] {
   const { partial } = trackingOf(source);
   const reason = `${words.reason} It applies to the whole group; Keepalived moves the group only to a node that wins for every member. ${partialExample}`;
   const own = words.wayOut === undefined ? '' : `${words.wayOut} `;
   const wayOut = `${own}Track it in every instance of the sync group, so that Keepalived would move too; or remove the entry if the addresses should stay. Then translate again.`;
   return from.flatMap((line) =>
-    fatesInWords([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
+    attachOutcome([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
   );
 }
 
-/** The fates of a group's entries of one kind, and of their blocks. */
-function entryFates(
+/** The outcomes of a group's entries of one kind, and of their blocks. */
+function assignEntryOutcomes(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
   checks: PlacedChecks,
-): RuleFate[] {
+): RuleOutcome[] {
   const { id, source } = group;
   const holders = [...configuredIn(source), ...source.syncGroups.map(({ configured }) => configured)];
   const blocks = isPart ? [] : holders.flatMap((holder) => childrenNamed(holder.directive, `track_${kind}`));
   const what = kind === 'interface' ? ` on the link's state` : '';
   return [
-    ...fatesOf(blocks, fidelity, `Its entries are location rules of ${id}${what}.`),
+    ...assignOutcome(blocks, fidelity, `Its entries are location rules of ${id}${what}.`),
     ...trackingOf(source).effects.flatMap((effect) => {
       const check = effect.kind === kind && !effect.isNeverUp && checks.get(checkKeyOf(effect))?.check;
       if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
       const rule = `${states ? 'Location rule' : 'Score'} of ${id}: ${effectInWords(effect, states)}.`;
-      return entryLineFates(effect, group, { fate: fidelity, reason: entryReason?.(effect, id) ?? rule });
+      return assignEntryLineOutcomes(effect, group, {
+        fate: fidelity,
+        reason: entryReason?.(effect, id) ?? rule,
+      });
     }),
   ];
 }
 
 /**
- * The fates of all blocks that define one kind, node by node. A block that no group tracks has no effect; one that a
+ * The outcomes of all blocks that define one kind, node by node. A block that no group tracks has no effect; one that a
  * check of a real server names is not handled here.
  */
-function definitionFates(
+function assignOutcomesToDefinitions(
   kind: CheckKind,
   checks: readonly ObjectCheck<Definition>[],
   { cluster, groups, services }: RuleContext,
-): RuleFate[] {
+): RuleOutcome[] {
   const byName = groupedBy(checks, ({ name }) => name);
   const effects = groups.flatMap(({ source }) => trackingOf(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
@@ -106,13 +111,14 @@ function definitionFates(
       if (!directive) return [];
       const variants = byName.get(name)?.flatMap((check) => check.variants) ?? [];
       const variant = variants.find(({ nodes }) => nodes.includes(configuration.node));
-      if (variant && kind.fate) return fatesOfDefinition(directive, kind.fate({ ...variant, definition }));
+      if (variant && kind.outcome)
+        return assignDefinitionOutcomes(directive, kind.outcome({ ...variant, definition }));
       if (kind.unwatched && neverUp.has(name) && !kind.agent(definition, ''))
-        return fatesOfDefinition(directive, kind.unwatched);
+        return assignDefinitionOutcomes(directive, kind.unwatched);
       const object = `${kind.kind} ${name}`;
       if (kind.isPart || services.gone.has(object) || checked.has(object)) return [];
       const reason = 'No instance with addresses tracks it, so it has no effect.';
-      return fatesOf([directive, ...directive.children], 'not-needed', reason);
+      return assignOutcome([directive, ...directive.children], 'not-needed', reason);
     });
   });
 }
@@ -186,10 +192,10 @@ export interface CheckKind<One extends Definition = Definition> {
   readonly fidelity?: 'exact' | 'equivalent';
   /** The attribute's values for its states, and the states in words; absent if the value is the score itself. */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
-  /** The fates of its definition. */
-  fate?(watched: Variant<One>): DefinitionFate;
+  /** The outcomes of its definition. */
+  outcome?(watched: Variant<One>): DefinitionOutcome;
   /** The same if it is tracked, but nothing can monitor it. */
-  readonly unwatched?: DefinitionFate;
+  readonly unwatched?: DefinitionOutcome;
   /** The reason for an entry that tracks it, if it is more than the rule. */
   entryReason?(effect: TrackEffect, group: string): string;
 }
@@ -216,9 +222,12 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
         ...checks.flatMap(({ variants }) => variants.map((variant) => watch(kind, variant, context.cluster))),
         ...context.groups.map((group) => ({
           constraints: weightRules(kind, group, places),
-          fates: entryFates(kind, group, places),
+          outcomes: assignEntryOutcomes(kind, group, places),
         })),
-        { fates: definitionFates(kind, checks, context), diagnostics: differing(kind, checks) },
+        {
+          outcomes: assignOutcomesToDefinitions(kind, checks, context),
+          diagnostics: differing(kind, checks),
+        },
         ...[besides(context)].flat(),
       ];
     },
@@ -231,9 +240,15 @@ function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, c
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
   const { does, fidelity = 'equivalent', ...parts } = made;
-  const origin = originOf(rule, fidelity, does, variant.directives);
-  return clonedOn(primitive({ ...parts, id: variant.id, origin }), variant.nodes, cluster, (node) =>
-    noun ? `${node} does not define the ${noun} ${name} like this` : `nothing on ${node} depends on ${name}`,
+  const origin = createOrigin(rule, fidelity, does, variant.directives);
+  return cloneOnNodes(
+    createPrimitive({ ...parts, id: variant.id, origin }),
+    variant.nodes,
+    cluster,
+    (node) =>
+      noun
+        ? `${node} does not define the ${noun} ${name} like this`
+        : `nothing on ${node} depends on ${name}`,
   );
 }
 
@@ -270,11 +285,11 @@ function locationRule(
   const onNode = node !== undefined && { node };
   const why = effectInWords(effect, states);
   if (!states) {
-    const origin = originOf(rule, 'exact', why, effect.from);
+    const origin = createOrigin(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
   const { score, when } = conditionOf(effect);
   const [operation, value] = states[when];
-  const origin = originOf(rule, fidelity, why, effect.from);
+  const origin = createOrigin(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };
 }

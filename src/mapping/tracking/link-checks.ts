@@ -1,7 +1,7 @@
 import { agentText, watcherPath } from '../../../templates/agents/index.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
 import type { AgentProfile, PlanFile } from '../../plan/plan.ts';
-import { fatesOf, retriedAfterFailure } from '../contribution.ts';
+import { assignOutcome, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
@@ -51,7 +51,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
 };
 
 const untrackedOwnInterfaces: Rule['apply'] = ({ groups }) => ({
-  fates: fatesOf(
+  outcomes: assignOutcome(
     groups.flatMap(({ source }) => configuredIn(source)).map((instance) => instance.tracksOwnInterface.from),
     'exact',
     'The instance’s own interface is not monitored.',
