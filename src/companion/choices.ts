@@ -29,9 +29,9 @@ export const fenceKinds = {
     ['ip', 'username'],
     { ssl: '1' },
   ),
-  aws: row('fence_aws', 'an instance of Amazon EC2'),
-  azure: row('fence_azure_arm', 'a virtual machine of Azure'),
-  gce: row('fence_gce', 'an instance of Google Compute Engine'),
+  aws: row('fence_aws', 'an Amazon EC2 instance'),
+  azure: row('fence_azure_arm', 'an Azure virtual machine'),
+  gce: row('fence_gce', 'a Google Compute Engine instance'),
   sbd: row('fence_sbd', 'a shared disk, and a watchdog on each node'),
 };
 

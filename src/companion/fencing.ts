@@ -64,18 +64,21 @@ const device = mapping(
     kind: optional(choice(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
     agent: optional(
       located(text({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ })),
-      'Any other agent, by its name: `fence_apc_snmp`.',
+      'The name of any other fence agent, such as `fence_apc_snmp`.',
     ),
     nodes: needed(
       fencedNodes,
-      'The node, or the list of nodes, that the device can fence; or each node with its name on the device: a plug, a virtual machine.',
+      'The node or list of nodes that the device can fence. If the device uses other names, such as plug numbers or VM names, map each node to its name on the device.',
     ),
-    parameters: optionalList(parameters, "The agent's parameters; a password as a reference."),
+    parameters: optionalList(
+      parameters,
+      "The agent's parameters. Give a password as a reference to a secret.",
+    ),
     delay: optional(
       located(time),
       'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
     ),
-    monitor: optional(time, 'How often the cluster checks whether the device responds; default: 60s.'),
+    monitor: optional(time, 'How often the cluster checks whether the device responds. The default is 60s.'),
   },
   { oneOf: [['kind', 'agent']] },
 );
@@ -86,19 +89,19 @@ const levels = entries(nodeName, list(level), (node, all): FenceLevels => ({ nod
 
 const settings = mapping({
   devices: needed(
-    byName(resourceName, named('device', 'A fencing device', device)),
-    'The devices, by names of your choice.',
+    byName(resourceName, named('device', 'A fence device', device)),
+    'The fence devices. Each key is a name of your choice.',
   ),
   levels: optionalList(
     levels,
-    'The devices to try for each node, one after the other; devices in an inner list must all succeed.',
+    'The devices to try for each node, in order. All devices in a nested list must succeed.',
   ),
 });
 
 /** `none`, or the devices. */
 export const fencing: Shape<CompanionFencing> = byKind<CompanionFencing>({
   scalar: made(choice(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: made(named('fencing', 'The fencing', settings), (read, { at }) => ({
+  mapping: made(named('fencing', 'Fencing', settings), (read, { at }) => ({
     kind: 'devices',
     at,
     ...read,

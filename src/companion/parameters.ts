@@ -40,10 +40,10 @@ const secretReference: Shape<SecretReference> = named(
   made(
     mapping(
       {
-        file: optional(path, 'A file on the node where you run the script; its first line is the secret.'),
+        file: optional(path, 'A file on the node where you run the script. Its first line is the secret.'),
         environment: optional(
           text({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
-          'An environment variable of the script.',
+          'An environment variable that contains the secret when you run the script.',
         ),
       },
       { oneOf: [['file', 'environment']] },
@@ -65,7 +65,7 @@ const onlyReference: Shape<Value> = {
     return reading.report(companionFindings.secretWritten, {
       summary: `${reading.path} is a secret, which must not be in this file`,
       at: value.at,
-      help: 'write where the script reads it: { file: /root/NAME } or { environment: NAME }',
+      help: 'specify where the script reads the secret: { file: /root/NAME } or { environment: NAME }',
     });
   },
 };

@@ -89,7 +89,7 @@ function syntaxError({ code, pos }: YAMLError, document: Document, place: PlaceO
   const finding = code === 'MULTIPLE_DOCS' ? companionFindings.notRead : companionFindings.notYaml;
   const opened = code === 'MISSING_CHAR' || code === 'BAD_INDENT' ? openAt(document, pos[0]) : undefined;
   if (opened === undefined) {
-    const [summary, help] = syntaxInWords[code] ?? [`the line is not YAML (${code})`];
+    const [summary, help] = syntaxInWords[code] ?? [`this line is not valid YAML (${code})`];
     return report(finding, { summary, at: place(pos[0], pos[1]), help });
   }
   // The parser notices at the end; the author looks for the beginning.
@@ -193,8 +193,13 @@ class Conversion {
         entries.set(entry.key, entry);
         continue;
       }
-      const notes = [{ text: 'here for the first time', at: first.keyAt }];
-      const details = { summary: `'${entry.key}' appears twice`, at: entry.keyAt, notes, help: 'keep one' };
+      const notes = [{ text: 'the first occurrence is here', at: first.keyAt }];
+      const details = {
+        summary: `'${entry.key}' appears twice`,
+        at: entry.keyAt,
+        notes,
+        help: 'remove one of the two',
+      };
       this.diagnostics.push(report(companionFindings.keyTwice, details));
     }
     return { kind: 'mapping', entries: [...entries.values()], at };
@@ -202,7 +207,7 @@ class Conversion {
 
   private entryOf(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
     const keyAt = this.placeOf(key);
-    if (!isScalar(key)) return this.refuse(keyAt, 'a key must be text', 'write a word and a colon');
+    if (!isScalar(key)) return this.refuse(keyAt, 'a key must be a string', 'write a word and a colon');
     const name = `${key.value ?? ''}`;
     this.checkSigns(key, keyAt);
     if (name === '<<' && key.type === 'PLAIN')
@@ -219,7 +224,11 @@ class Conversion {
   private aliased(name: string, at: Span): YamlValue | undefined {
     const node = this.anchors.get(name);
     if (!node)
-      return this.refuse(at, `nothing above has the anchor '&${name}'`, 'quote a text that begins with *');
+      return this.refuse(
+        at,
+        `the anchor '&${name}' is not defined above this line`,
+        'put a string that begins with * in quotes',
+      );
     if (this.open.has(node))
       return this.refuse(
         at,
@@ -242,23 +251,23 @@ class Conversion {
 
 /** What the parser found, and what to do, in words without the text itself, which may be a secret. */
 const syntaxInWords: Partial<Record<ErrorCode, readonly [summary: string, help?: string]>> = {
-  TAB_AS_INDENT: ['a tab cannot indent a line of YAML', 'indent with spaces'],
+  TAB_AS_INDENT: ['YAML does not allow tabs for indentation', 'indent with spaces'],
   BAD_INDENT: [
     'this line is not indented like those around it',
-    'indent with spaces, and all keys of one level by the same number',
+    'indent all keys of one level by the same number of spaces',
   ],
-  BAD_SCALAR_START: ['a value cannot begin like this', 'put the value into quotes'],
+  BAD_SCALAR_START: ['an unquoted value cannot begin with this character', 'put the value in quotes'],
   BLOCK_AS_IMPLICIT_KEY: [
     'there is a second colon where one value is expected',
-    'put a value with `: ` in it into quotes, or start a new line',
+    'put a value that contains `: ` in quotes, or start a new line',
   ],
   MULTILINE_IMPLICIT_KEY: ['a key has no colon after it', 'write KEY: VALUE'],
-  MISSING_CHAR: ['something is not closed: a quote, a bracket, or a key without its colon'],
+  MISSING_CHAR: ['a closing quote, a closing bracket or the colon after a key is missing'],
   MULTIPLE_DOCS: ['a second document (---) is not supported', 'write everything into one document'],
-  UNEXPECTED_TOKEN: ['this is not allowed here', 'look for a missing comma, quote or space before it'],
+  UNEXPECTED_TOKEN: ['this text is not allowed here', 'look for a missing comma, quote or space before it'],
   BAD_DQ_ESCAPE: [
     'this backslash sequence is not valid in double quotes',
     'write a backslash twice, or use single quotes',
   ],
-  BLOCK_IN_FLOW: ['a list with hyphens is not allowed within brackets', 'write its items with commas'],
+  BLOCK_IN_FLOW: ['a list with hyphens is not allowed within brackets', 'separate the items with commas'],
 };

@@ -83,7 +83,7 @@ const filesystem = named(
   'A file system',
   mapping({
     device: needed(line, 'The block device, or another source that mount(8) accepts.'),
-    directory: needed(path, 'Where it is mounted.'),
+    directory: needed(path, 'The mount point.'),
     type: needed(line, 'The type of the file system.'),
     options: optional(line, 'Options of mount(8).'),
   }),
@@ -98,7 +98,7 @@ const nfsExport = named(
     options: optional(line, 'Options of exports(5).'),
     fsid: optional(
       located(text({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true })),
-      'Identifies the export to its clients, the same on all nodes; default: a unique number, usually the position in the list.',
+      'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
     ),
   }),
 );
@@ -109,11 +109,11 @@ const nfs = named(
   mapping({
     filesystem: optional(
       filesystem,
-      'Mounted before the server starts; omit it if the data is on every node.',
+      'The file system to mount before the server starts. Omit this key if the data is on every node.',
     ),
     state: optional(
       path,
-      'Where the server stores the locks of its clients; default: `nfsinfo` in the directory of the file system.',
+      'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
     ),
     exports: needed(list(nfsExport), 'The exports, in this order.'),
   }),
@@ -121,26 +121,26 @@ const nfs = named(
 
 const ganesha = named(
   'ganesha',
-  'An NFS server of nfs-ganesha',
+  'An NFS-Ganesha server',
   mapping({
     filesystem: optional(
       filesystem,
-      'Mounted before the addresses start; omit it if the data is on every node.',
+      'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
     ),
     state: optional(
       path,
-      'Where the server stores which clients it has, so that they keep their locks when it moves; default: `ganesha` in the directory of the file system.',
+      'The directory in which the server records its clients, so that they keep their locks after a failover. The default is `ganesha` in the directory of the file system.',
     ),
   }),
 );
 
 const nginx = named(
   'nginx',
-  'An nginx',
+  'An nginx server',
   mapping({
-    configuration: optional(path, 'The configuration file; default: /etc/nginx/nginx.conf.'),
+    configuration: optional(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
     status: optional(line, 'The URL of a status page, which is checked every 30 s.'),
-    program: optional(path, 'The program; default: /usr/sbin/nginx.'),
+    program: optional(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
   }),
 );
 
@@ -148,8 +148,8 @@ const operation = named(
   'operation',
   'An operation',
   mapping({
-    interval: optional(time, 'How often it runs; for monitor.'),
-    timeout: optional(time, 'How long it may take.'),
+    interval: optional(time, 'How often a monitor operation runs.'),
+    timeout: optional(time, 'How long the operation may take.'),
     'on-fail': optional(
       choice(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
       'What the cluster does if the operation fails.',
@@ -179,10 +179,10 @@ const operations: Shape<readonly ServiceOperation[]> = named(
     mapping({
       monitor: optionalList(
         byKind({ mapping: oneMonitor, list: monitors }),
-        'One, or a list of several with different intervals.',
+        'One monitor operation, or a list of several with different intervals.',
       ),
-      start: optional(operationNamed('start'), 'The start.'),
-      stop: optional(operationNamed('stop'), 'The stop.'),
+      start: optional(operationNamed('start'), 'The start operation.'),
+      stop: optional(operationNamed('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),
@@ -196,7 +196,7 @@ const shape = mapping(
   {
     follows: optional(
       instance,
-      'The vrrp_instance or vrrp_sync_group with whose addresses it runs: it becomes a member of their group.',
+      'The vrrp_instance or vrrp_sync_group whose VIPs the service moves with. The service becomes a member of their resource group.',
     ),
     clone: optional(yes, 'The service runs on every node.'),
     agent: optional(
@@ -209,15 +209,18 @@ const shape = mapping(
       'The resource agent, with its class.',
     ),
     nginx: optional(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
-    filesystem: optional(filesystem, 'A file system that is mounted on the node with the addresses.'),
-    nfs: optional(nfs, 'An NFS server: file system, server and exports start before the addresses.'),
+    filesystem: optional(filesystem, 'A file system that is mounted on the node that holds the VIPs.'),
+    nfs: optional(
+      nfs,
+      'A kernel NFS server. The file system, the server and the exports start before the VIPs.',
+    ),
     ganesha: optional(
       ganesha,
-      'An NFS server of nfs-ganesha, which starts after the addresses and stops before them; /etc/ganesha/ganesha.conf has its exports.',
+      'An NFS-Ganesha server, which starts after the VIPs and stops before them. Its exports are defined in /etc/ganesha/ganesha.conf.',
     ),
     start: optional(
       choice(['before', 'after']),
-      'Before or after the addresses; default: after, a file system before.',
+      'Whether the service starts before or after the VIPs. The default is `before` for a file system and `after` for other services.',
     ),
     after: optionalList(
       byKind(oneOrMore(instance)),
@@ -228,13 +231,13 @@ const shape = mapping(
         ...oneOrMore(neededAlways),
         mapping: entries(instanceName, weight, (name, score): NeededBy => ({ instance: name, score })),
       }),
-      'Instances that run only on nodes where this clone runs; or each instance with the weight that a running clone adds to the node.',
+      'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, which is added to the score of every node where the clone runs.',
     ),
     parameters: optionalList(parameters, "The agent's parameters."),
     operations: optionalList(operations, 'Intervals and timeouts of the monitor, start and stop operations.'),
     meta: optionalList(
       metaAttributes,
-      'Meta attributes of the resource: `migration-threshold`, `resource-stickiness`.',
+      'Meta attributes of the resource, such as `migration-threshold` or `resource-stickiness`.',
     ),
   },
   {

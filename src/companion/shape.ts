@@ -113,8 +113,8 @@ export class Reading {
         : value.kind === 'scalar' && value.plain && value.text === '';
     const kinds = {
       list: 'a list',
-      mapping: isEmpty ? 'an empty mapping' : 'keys with values',
-      scalar: isEmpty ? 'nothing' : 'a single value',
+      mapping: isEmpty ? 'an empty mapping' : 'a mapping',
+      scalar: isEmpty ? 'an empty value' : 'a single value',
     };
     const summary = `${this.path || 'the file'} takes ${takes}, not ${kinds[value.kind]}`;
     return this.report(companionFindings.wrongValue, { summary, at: value.at });
@@ -165,7 +165,7 @@ export function text({ takes, pattern, numbers }: Pattern): Shape<string> {
     if (!pattern.test(value.text)) return wrongText(value, takes, reading);
     if (type === 'text' || (numbers && /^\d+$/.test(value.text))) return value.text;
     return reading.report(companionFindings.wrongValue, {
-      summary: `${reading.path} takes ${takes}; ${value.text} without quotes is not a text`,
+      summary: `${reading.path} takes ${takes}, but YAML does not read ${value.text} as a string without quotes`,
       at: value.at,
       help: `write "${value.text}"`,
     });
@@ -244,13 +244,13 @@ function wrongText(
 
 /** Valid as an id in XML and as an argument of pcs. */
 export const resourceName = {
-  takes: 'a name of letters, digits, `_`, `-` and `.`, with a letter or `_` first',
+  takes: 'a name of letters, digits, `_`, `-` and `.` that starts with a letter or `_`',
   pattern: /^[A-Za-z_][A-Za-z0-9_.-]{0,62}$/,
 };
 
 /** Of an agent's parameter: a word with `=` in it would be cut there by pcs. */
 export const parameterName = {
-  takes: 'the name of a parameter: letters, digits, `_`, `-` and `.`',
+  takes: 'a parameter name of letters, digits, `_`, `-` and `.`',
   pattern: /^[A-Za-z_][A-Za-z0-9_.-]*$/,
 };
 
@@ -273,7 +273,7 @@ export const time = text({
 export const path = text({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
 /** One line: a parameter, a word of a command, a line of a comment. */
-export const line = text({ takes: 'a text on one line', pattern: /^[^\r\n]+$/ });
+export const line = text({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
 /** A list of one item or more. */
 export function list<T>(item: Shape<T>): Shape<readonly T[]> {
@@ -309,7 +309,7 @@ export function entries<T, Entry>(
   entryOf: (name: Located<string>, value: T) => Entry,
   special?: { readonly pattern: RegExp; readonly shape: Shape<T> },
 ): Shape<readonly Entry[]> {
-  const takes = 'keys with values';
+  const takes = 'a mapping';
   return {
     takes,
     schema: {
@@ -384,7 +384,7 @@ interface KeyRules {
 
 /** Known keys, each with a shape of its own. */
 export function mapping<const F extends Fields>(fields: F, rules: KeyRules = {}): Shape<ReadFields<F>> {
-  const takes = 'keys with values';
+  const takes = 'a mapping';
   const known = Object.entries(fields);
   return {
     takes,
@@ -399,7 +399,7 @@ export function mapping<const F extends Fields>(fields: F, rules: KeyRules = {})
           if (entry) return [key, shape.read(entry.value, reading.inside(key))] as const;
           if (sure && !otherwise)
             reading.report(companionFindings.keysDoNotFit, {
-              summary: `${reading.path || 'the file'} has no '${key}'`,
+              summary: `${reading.path || 'the file'} lacks the required key '${key}'`,
               at: value.at,
               help: `add ${key}:`,
             });
@@ -416,11 +416,11 @@ function checkKeys(value: YamlMapping, known: readonly string[], rules: KeyRules
   for (const { key, keyAt: at } of value.entries.filter((entry) => !known.includes(entry.key))) {
     const near = similarWord(key, known);
     reading.report(companionFindings.unknownKey, {
-      summary: `${place} has no key '${key}'`,
+      summary: `unknown key '${key}' in ${place}`,
       at,
       help:
         near === undefined
-          ? `possible keys: ${[...known].sort(compareText).join(', ')}`
+          ? `the valid keys are: ${[...known].sort(compareText).join(', ')}`
           : `did you mean '${near}'?`,
       suggestion: near === undefined ? undefined : { at, text: near },
     });
@@ -431,7 +431,7 @@ function checkKeys(value: YamlMapping, known: readonly string[], rules: KeyRules
   for (const keys of rules.oneOf ?? []) {
     const found = keys.filter((key) => present.has(key));
     if (found.length === 0) say(`${reading.path} needs one of ${keys.join(', ')}`);
-    if (found.length > 1) say(`${found.join(' and ')} exclude each other: choose one`, found[1]);
+    if (found.length > 1) say(`${found.join(' and ')} cannot be used together: choose one`, found[1]);
   }
   for (const [key, others] of Object.entries(rules.excludes ?? {}))
     for (const other of others.filter((name) => present.has(key) && present.has(name)))

@@ -7,7 +7,9 @@ const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => 
     link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
   'ocf:heartbeat:ethmonitor': ({ interface: link = '' }) => `link of ${link}`,
   'ocf:kp2pcm:preempt-delay': ({ delay = '0' }) =>
-    delay === '0' ? 'start without a delay' : `the first ${delay} s after a start or after FAULT`,
+    delay === '0'
+      ? 'node startup (no delay)'
+      : `whether ${delay} s have passed since startup or since the last FAULT`,
   'ocf:kp2pcm:track-file': ({ file = '' }) => `the number in ${file}`,
   'ocf:kp2pcm:track-process': ({ process = '', quorum, quorum_max: most }) =>
     [
@@ -43,7 +45,7 @@ function timingInWords({ agent, operations, attributes }: Primitive): string {
   const { interval, command, fall, rise } = attributes;
   // The watcher reports each change of a link. In plans of earlier releases it reported files and processes too.
   if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && monitor?.options['interval'] === '30s')
-    return 'at once';
+    return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
   return `every ${every ?? '?'}${consecutive('fall', fall)}${consecutive('rise', rise)}`;
 }

@@ -34,29 +34,31 @@ function placementInWords(plan: Plan, instance: PlanInstance): string {
   const isByWeights = others.some(
     ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
   );
-  const why = isByWeights ? ', plus the weights of checks' : '';
+  const why = isByWeights ? ', plus the weights of its checks' : '';
   return [
     `${holders.length > 1 ? either : holders[0]} (priority ${priorityInWords(first)}${why})`,
     ...(spare.length > 0
-      ? [`otherwise ${spare.map((holder) => `${holder.node} (${priorityInWords(holder)})`).join(', ')}`]
+      ? [
+          `It fails over to ${spare.map((holder) => `${holder.node} (priority ${priorityInWords(holder)})`).join(', ')}`,
+        ]
       : []),
-    ...(never.length > 0 ? [`never ${listOf(never)}`] : []),
+    ...(never.length > 0 ? [`It never runs on ${listOf(never)}`] : []),
     ...returnInWords(instance, holders),
-  ].join(', ');
+  ].join('. ');
 }
 
 function priorityInWords(member: PlanInstanceNode | undefined): string {
-  return `${member?.priority ?? 'not known'}`;
+  return `${member?.priority ?? 'unknown'}`;
 }
 
 /** Nodes with the same score differ only by the weights of checks, and then the group does move. */
 function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
   if (nodes.length < 2) return [];
-  if (!preempts) return ['and stays where it is after a failover'];
+  if (!preempts) return ['It does not fail back after a failover'];
   return [
     holders.length > 1
-      ? 'and stays there while the priorities are equal'
-      : `and returns to ${holders[0]} when that is back`,
+      ? 'It does not move as long as the priorities are equal'
+      : `It fails back when ${holders[0]} recovers`,
   ];
 }
 
@@ -72,7 +74,7 @@ function nameInWords({ group, instances, syncGroup, virtualRouterIds }: PlanInst
 
 function interfacesInWords({ interfaces }: PlanAddress): string {
   const names = [...new Set(Object.values(interfaces))];
-  if (names.length < 2) return names[0] ?? 'not known';
+  if (names.length < 2) return names[0] ?? 'unknown';
   return Object.entries(interfaces)
     .map(([node, name]) => `${name} (${node})`)
     .join(', ');
@@ -84,7 +86,7 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
   );
   const raised = groupedBy(known, ({ by }) => by);
-  if ([...raised.keys()].some((by) => by < 0 || by % 1000 !== 0)) return "made from Keepalived's priority";
+  if ([...raised.keys()].some((by) => by < 0 || by % 1000 !== 0)) return "derived from Keepalived's priority";
   const groups = [...raised].flatMap(([by, all]) => {
     const names = [...new Set(all.map(({ group }) => group))];
     return by === 0 ? [] : ` + ${by}${raised.size > 1 ? ` for ${listOf(names)}` : ''}`;
@@ -115,20 +117,22 @@ export function clusterShape(plan: Plan): string {
   const spare = names.filter((name) => !holders.includes(name) && able.has(name));
   const [work, wait] = [listOf(working), listOf(spare)];
   if (spare.length === 0) {
-    if (nodes.length === 2) return `Active/active: ${work} are active, and each takes over from the other.`;
-    return working.length < 2 ? '' : `N-to-M: ${work} are active, and take over from each other.`;
+    const active = `${work} are active and can take over from each other.`;
+    if (nodes.length === 2) return `The new cluster is active/active: ${active}`;
+    return working.length < 2 ? '' : `The new cluster is N-to-M: ${active}`;
   }
   const staying = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
   const returns = staying.length === 0;
   const isMixed = !returns && staying.length < instances.length;
-  const back = `${returns || isMixed ? 'return to it' : 'stay where they are'}${isMixed ? `, except ${listOf(staying)}` : ''}`;
+  const back = `${returns || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${listOf(staying)}` : ''}`;
   if (working.length === 1 && spare.length === 1)
-    return `Active/passive: ${work} is active, ${wait} is standby.`;
-  const when = `when a failed node is back, its groups ${back}`;
+    return `The new cluster is active/passive: ${work} is active, and ${wait} is passive.`;
+  const when = `When a failed node recovers, its resource groups ${back}`;
   if (spare.length > 1)
-    return `N+M: ${work} ${working.length === 1 ? 'is' : 'are'} active, ${wait} are standby; ${when}.`;
+    return `The new cluster is N+M: ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
   // With both kinds of groups it is neither.
-  return `${isMixed ? '' : returns ? 'N-to-1: ' : 'N+1: '}${work} are active, ${wait} is standby; ${when}.`;
+  const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
+  return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
 }
 
 export function listOf(names: readonly string[]): string {
@@ -178,10 +182,10 @@ export function drawCluster(plan: Plan): string[] {
 /** What the signs mean that a drawing has, in the order of its lines. */
 export function signsIn(drawing: readonly string[]) {
   const meanings = {
-    '*': 'active node in normal operation',
-    '?': 'one of these nodes',
-    o: 'runs on every node',
-    X: 'fences this node',
+    '*': 'the active node in normal operation',
+    '?': 'nodes with equal scores, one of which is active',
+    o: 'a service that runs on every node',
+    X: 'the fence devices of the node',
   };
   return Object.entries(meanings).flatMap(([sign, meaning]) =>
     drawing.some((line) => line.includes(`${sign === 'X' ? ' ' : '|'} ${sign} `)) ? [{ sign, meaning }] : [],

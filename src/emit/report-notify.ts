@@ -4,12 +4,13 @@ import type { Fate, Plan, Primitive } from '../plan/plan.ts';
 
 /** When each runs. */
 const times: Readonly<Record<string, string>> = {
-  master: 'MASTER: the addresses have come to the node',
-  backup: 'BACKUP: they have moved away, or the node is ready again after a start, standby or FAULT',
-  fault: 'FAULT: a failed check or link forbids the node to have them',
-  stop: 'STOP: the node goes on standby or shuts down',
+  master: 'MASTER: the node has taken over the VIPs',
+  backup:
+    'BACKUP: the VIPs have moved to another node, or the node is ready again after startup, standby or FAULT',
+  fault: 'FAULT: the node cannot hold the VIPs because a check or link has failed',
+  stop: 'STOP: the node goes into standby or shuts down',
   deleted: 'DELETED: the group has been removed from the cluster',
-  any: 'each change of state',
+  any: 'at every state change',
 };
 
 /** The notify scripts of a plan: of which instance or sync group, on which nodes if not on all, when, and how. */

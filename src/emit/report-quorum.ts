@@ -15,7 +15,7 @@ export function explainQuorum(
     isLinked ? ', as with Keepalived' : '',
   );
   const difference =
-    ' Unlike with Keepalived, this affects all VIPs as soon as Corosync’s network fails, even if the other networks of VRRP still work.';
+    ' Unlike with Keepalived, a failure of Corosync’s network affects all VIPs, even if the other networks that VRRP used still work.';
   return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
 }
 
@@ -27,27 +27,27 @@ function explainPolicy(
 ) {
   if (quorumPolicy === 'ignore')
     return {
-      partition: `If the nodes lose contact, every partition runs all addresses${comparison}. When contact is restored, only one node keeps them.`,
-      singleNodeStart: 'A node that starts alone takes the addresses, as with Keepalived.',
+      partition: `If the nodes lose contact, every partition activates all VIPs (split brain)${comparison}. When contact is restored, each VIP stays on only one node.`,
+      singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = majorityOf(nodeCount);
   const stop = explainStop(nodeCount, fencing, comparison);
   const partitions = {
     stop,
     freeze:
-      'If the nodes lose contact, all resources keep running, but a partition without quorum starts nothing new: it does not take over addresses from other nodes.',
+      'If the nodes lose contact, all resources keep running. A partition without quorum starts nothing new, so it does not take over VIPs from other nodes.',
     suicide:
       fencing === 'devices'
         ? 'The nodes of a partition without quorum are fenced.'
-        : 'The nodes of a partition without quorum should be fenced. Fencing is off here, so this is not enforced: choose another policy, or add fencing.',
-    demote: `${stop} (Promoted resources are demoted; the plan has none of its own.)`,
+        : 'The nodes of a partition without quorum should be fenced. Fencing is off here, so the policy cannot be enforced. Choose another policy, or add fencing.',
+    demote: `${stop} Promoted resources are demoted instead of stopped, but this plan does not create any.`,
   };
   return {
     partition: partitions[quorumPolicy],
     singleNodeStart:
       nodeCount === 2
-        ? 'After an outage of both nodes, nothing runs until both have been in contact (wait_for_all). With Keepalived, one node was enough.'
-        : `Nothing runs until ${majority} of the ${nodeCount} nodes are up. With Keepalived, one node was enough.`,
+        ? 'After an outage of both nodes, no resource starts until both nodes are up and in contact (wait_for_all). With Keepalived, one node was enough.'
+        : `No resource starts until ${majority} of the ${nodeCount} nodes are up. With Keepalived, one node was enough.`,
   };
 }
 
@@ -58,7 +58,7 @@ export function minorityInWords(
 ): string {
   if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
   const majority = majorityOf(nodeCount);
-  return `With fewer than ${majority} of the ${nodeCount} nodes left, no address is up. With Keepalived one node was enough; translate with \`--quorum ignore\` if it has to be.`;
+  return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. To keep that behaviour, run kp2pcm with \`--quorum ignore\`.`;
 }
 
 const majorityOf = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
@@ -67,9 +67,9 @@ function explainStop(nodeCount: number, fencing: ClusterSettings['fencing'], com
   const majority = majorityOf(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
-      ? 'If the nodes lose contact, Corosync gives both quorum (two_node), and each fences the other: the faster one, or the one without a delay, keeps running and has the addresses. With Keepalived, both had them.'
-      : `If the nodes lose contact, Corosync gives both quorum (two_node): without fencing, both run all addresses${comparison}.`;
+      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fence device decides this race. With Keepalived, both nodes held the VIPs.'
+      : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${comparison}.`;
   const halves =
-    nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all addresses stop.' : '';
-  return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes runs the addresses, a smaller one stops them. With Keepalived, every partition had them, even a single node.${halves}`;
+    nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';
+  return `If the nodes lose contact, the partition with at least ${majority} of the ${nodeCount} nodes holds the VIPs. A smaller partition releases them. With Keepalived, every partition held the VIPs, even a single node.${halves}`;
 }
