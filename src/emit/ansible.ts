@@ -9,9 +9,9 @@ import { needsForce } from './forced-property.ts';
 import { targetHead } from './target-head.ts';
 
 const how = [
-  'Variables for the role ha_cluster of linux-system-roles (fedora.linux_system_roles.ha_cluster). It knows RHEL 8.3 and newer with its relatives, Fedora and SLES, not Debian or Ubuntu. The role replaces the whole configuration of the cluster, starts it, and with it the addresses: to run it while Keepalived still holds them, add the property maintenance-mode with the value true.',
-  'Say yourself: ha_cluster_hacluster_password, best in a vault, and where firewalld runs ha_cluster_manage_firewall: true.',
-  'On SLES the role uses crmsh, and knows neither alerts nor the option score-attribute of constraints.',
+  'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
+  'Set ha_cluster_hacluster_password yourself, preferably in a vault. If the nodes run firewalld, also set ha_cluster_manage_firewall: true.',
+  'On SLES the role uses crmsh, and supports neither alerts nor the constraint option score-attribute.',
 ];
 
 /** What the role's variables are made of. A list without items is left out; `#` is a comment above an item of a list. */
@@ -28,9 +28,9 @@ export function ansibleVariables(plan: Plan): string {
   const isIncomplete = contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes);
   const head = targetHead(plan, [
     ...how,
-    ...(isIncomplete ? ['NOT COMPLETE: the role has one value for all nodes. See LEFT OUT below.'] : []),
+    ...(isIncomplete ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.'] : []),
     ...plan.properties.filter(needsForce).map(explainRefusedProperty),
-    `The hosts of the play are the nodes of the cluster: ${names}.`,
+    `Run the play on the nodes of the cluster: ${names}.`,
   ]);
   const variables = Object.entries(variablesOf(plan))
     .map(([name, value]) => field(`ha_cluster_${name}`, value).join('\n'))
@@ -40,7 +40,7 @@ export function ansibleVariables(plan: Plan): string {
 
 /** The role runs `pcs property set` without --force, and would fail at such a property. */
 function explainRefusedProperty({ name, value, origin }: Property): string {
-  return `LEFT OUT: the property ${name}, whose value pcs refuses in the role; ${origin.why}. After each run of the role, run on one node: pcs property set --force ${name}=${value}`;
+  return `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. Purpose of the property: ${origin.why}. After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`;
 }
 
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
@@ -137,7 +137,7 @@ function primitive(resource: Primitive): Fields {
     Object.entries(own).filter(([name]) => first?.attributes[name] === undefined),
   );
   const leftOut = first
-    ? `. LEFT OUT, since the role cannot say what differs from node to node: ${Object.keys(first.attributes).join(', ')}`
+    ? `. LEFT OUT, because the role does not support parameters that differ between nodes: ${Object.keys(first.attributes).join(', ')}`
     : '';
   return {
     '#': `${whyLine(origin)}${leftOut}`,

@@ -90,9 +90,9 @@ const featureSet = '3.1.0';
 
 // In short options: XML has no room for two hyphens in a comment.
 const how = [
-  'Look at it: crm_verify -x cib.xml. (The status is there for that alone, and none of it is loaded.)',
-  'Load it: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both replace what the cluster has. To load it while Keepalived still holds the addresses, add maintenance-mode=true to crm_config first.',
-  'The ids of the nodes are those that Corosync has after pcs cluster setup with the nodes in this order; crm_node -l shows those of your cluster.',
+  'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
+  'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
+  'The node IDs are the ones that pcs cluster setup assigns if it is given the nodes in this order. crm_node -l shows the IDs in your cluster.',
 ];
 
 /** cib.xml: the configuration that the commands of the plan reach, as one document. */

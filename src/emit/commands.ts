@@ -211,7 +211,7 @@ function clusterCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCo
     {
       step: 'cluster',
       words: ['pcs', 'host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'],
-      why: 'pcs asks for the password of hacluster, the account that the nodes know each other by',
+      why: 'pcs asks for the password of hacluster, the account with which the nodes authenticate to each other',
       from: [],
     },
     {
@@ -246,7 +246,7 @@ function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[
     // The name is cut out again: the script may hold it in a variable.
     const [before = '', after = ''] = nodeAttributesElement(id, index, attributes);
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
-    const why = `${Object.keys(attributes).join(', ')} of ${id} on one node: pcs has no command for it`;
+    const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
     const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
     return { step: 'configure', words, why, from: origin.from };
   });

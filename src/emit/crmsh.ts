@@ -17,8 +17,8 @@ import { explainToken } from './target-token.ts';
 
 // Without two hyphens in a row: crmsh makes comments of XML of them.
 const how = [
-  'Try it in a shadow CIB: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
-  'Load it: crm configure load update configure.crm. To load it while Keepalived still holds the addresses, say crm configure property maintenance-mode=true first.',
+  'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
+  'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
 ];
 
 /** configure.crm: the configuration that the commands of the plan reach, for `crm configure load update`. */

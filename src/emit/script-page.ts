@@ -79,7 +79,7 @@ export function nodeVariables({ nodes }: Plan) {
         name: variable,
         value: name,
         padding: ' '.repeat(longest - lengthOf(name, variable)),
-        comment: visibleLine(`assumed: what uname -n prints on ${whose}${known}`),
+        comment: visibleLine(`assumed: the output of uname -n on ${whose}${known}`),
       },
     ];
   });
@@ -131,8 +131,8 @@ function decisionsOf(plan: Plan): string[] {
   return [
     ...(before.length > 0 ? [`To do before the migration: ${before.join('; ')}.`] : []),
     cluster.fencing === 'none'
-      ? 'Fencing is off, as Keepalived had none: a node that hangs may keep addresses that another one has taken over.'
-      : 'Fencing is on: a node that stops responding is fenced before its addresses start elsewhere.',
+      ? 'Fencing is off, as with Keepalived. A node that hangs may keep VIPs that another node has taken over.'
+      : 'Fencing is on: a node that stops responding is fenced before its VIPs start on another node.',
     explainQuorum(cluster, nodes.length).partition,
   ];
 }

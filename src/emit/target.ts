@@ -19,8 +19,8 @@ import { targetHead } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
 const how = [
-  'Paste it as root on one node of a cluster that exists, or run it there with bash -e. To configure the cluster while Keepalived still has the addresses, run pcs property set maintenance-mode=true first.',
-  'The command pcs property set changes settings of the whole cluster, fencing among them: leave it out if the cluster runs anything else.',
+  'Paste these commands into a root shell on one node of an existing cluster, or run this file there with bash -e. To configure the cluster while Keepalived still holds the VIPs, run pcs property set maintenance-mode=true first.',
+  'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
 
 /** configure.sh: the plan's own commands of pcs, and nothing else. Secrets are read from where they are. */
@@ -33,7 +33,7 @@ function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
     head: targetHead(
       { ...plan, secrets: [] },
       [...how, explainToken(plan)],
-      'Set the variables below to what uname -n says on each node.',
+      'Set each variable below to the output of uname -n on that node.',
     ),
     variables: nodeVariables(plan),
     secrets: listSecretVariables(plan),
@@ -66,10 +66,10 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
       .filter(([, value]) => !holds(value))
       .map(([attribute]) =>
         report(pacemakerFindings.targetCannotHold, {
-          summary: `${name} cannot hold ${attribute} of ${visibleLine(id)}`,
-          detail: 'Its value has characters that would arrive as others, or not at all.',
+          summary: `${name} cannot represent the parameter ${attribute} of ${visibleLine(id)}`,
+          detail: 'The value contains characters that this format would change or drop.',
           at: spanOfPlace(origin.from[0]),
-          help: `${name === 'configure.crm' ? 'use --emit cib, or ' : ''}put the command into a script of its own`,
+          help: `${name === 'configure.crm' ? 'use --emit cib, or ' : ''}move the command into a separate script file`,
         }),
       ),
   );
@@ -82,14 +82,14 @@ function nodeAttributesLost({ id, agent, attributesOnNodes: [first] = [], origin
   if (!first) return [];
   const isAddress = agent === 'ocf:heartbeat:IPaddr2';
   const without = isAddress
-    ? 'Without nic IPaddr2 takes the interface with a matching route.'
-    : `Without it ${agent} does not start.`;
+    ? 'Without the parameter nic, IPaddr2 uses the interface that has a matching route.'
+    : `Without the parameter, ${agent} does not start.`;
   return [
     report(pacemakerFindings.roleHasOneValue, {
       summary: `ha_cluster.yml leaves out ${Object.keys(first.attributes).join(', ')} of ${id}`,
-      detail: `It differs from node to node, which the role cannot say. ${without}`,
+      detail: `The value differs between nodes, and the role supports only one value for all nodes. ${without}`,
       at: spanOfPlace(origin.from[0]),
-      help: `${isAddress ? 'see that each node has a route to the address on the right interface, or ' : ''}use --emit cib`,
+      help: `${isAddress ? 'make sure that each node has a route to the VIP on the right interface, or ' : ''}use --emit cib`,
     }),
   ];
 }

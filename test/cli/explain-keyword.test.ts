@@ -13,7 +13,7 @@ describe('kp2pcm explain with a keyword', () => {
     expect(stdout).toMatch(/^ {2}Repeated {2}the last one is used$/m);
     expect(stdout).toMatch(/^ {2}Known {5}since 1\.2\.1 or before$/m);
     expect(stdout).toMatch(
-      /^In Pacemaker: exact, equivalent, approximate or not-needed, as the case may be\n {2}The node with the highest priority /m,
+      /^In Pacemaker: exact, equivalent, approximate or not-needed, depending on the configuration\n {2}The node with the highest priority /m,
     );
     expect(exitCode).toBe(0);
   });
@@ -30,7 +30,7 @@ describe('kp2pcm explain with a keyword', () => {
   });
 
   test('names what a block holds, and what a line of a list may hold', async () => {
-    expect((await kp2pcm(['explain', 'vrrp_script'])).stdout).toMatch(/^Holds:\n {2}script interval /m);
+    expect((await kp2pcm(['explain', 'vrrp_script'])).stdout).toMatch(/^Contains:\n {2}script interval /m);
     const { stdout } = await kp2pcm(['explain', 'virtual_ipaddress']);
     expect(stdout).toContain('Each line: <ADDR>[/<PREFIX>] [OPTION]...\n  dev <IFNAME>: interface; ');
     expect((await kp2pcm(['explain', 'track_script'])).stdout).toMatch(/^ {2}Weights {3}-253\.\.253$/m);

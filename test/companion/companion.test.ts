@@ -69,10 +69,10 @@ describe('a settings file', () => {
   });
 
   it.each([
-    ['a key that is misspelt', 'clusters:\n  name: web\n', "KP432 kp2pcm.yaml has no key 'clusters'"],
-    ['a node without addresses', 'nodes:\n  lb1: {}\n', "KP434 nodes.lb1 has no 'addresses'"],
-    ['a list for keys', 'nodes: [lb1]\n', 'KP433 nodes takes keys with values, not a list'],
-    ['nothing at all', 'services:\n', 'KP433 services takes keys with values, not nothing'],
+    ['a key that is misspelt', 'clusters:\n  name: web\n', "KP432 unknown key 'clusters' in kp2pcm.yaml"],
+    ['a node without addresses', 'nodes:\n  lb1: {}\n', "KP434 nodes.lb1 lacks the required key 'addresses'"],
+    ['a list for keys', 'nodes: [lb1]\n', 'KP433 nodes takes a mapping, not a list'],
+    ['nothing at all', 'services:\n', 'KP433 services takes a mapping, not an empty value'],
     [
       'an odd time',
       device('delay: soon'),
@@ -81,17 +81,17 @@ describe('a settings file', () => {
     [
       'a number for a text',
       'cluster:\n  name: 5\n',
-      'KP433 cluster.name takes 1 to 32 letters, digits, `_` and `-`, no `-` first; 5 without quotes is not a text',
+      'KP433 cluster.name takes 1 to 32 letters, digits, `_` and `-` (not starting with `-`), but YAML does not read 5 as a string without quotes',
     ],
     [
       'a name that is no id',
       'services:\n  1st: {agent: "systemd:x", clone: true}\n',
-      "KP433 '1st' is not a name of letters, digits, `_`, `-` and `.`, with a letter or `_` first",
+      "KP433 '1st' is not a name of letters, digits, `_`, `-` and `.` that starts with a letter or `_`",
     ],
     [
       'a parameter that pcs would cut',
       device('parameters: {"a=b": c}'),
-      "KP433 'a=b' is not the name of a parameter: letters, digits, `_`, `-` and `.`",
+      "KP433 'a=b' is not a parameter name of letters, digits, `_`, `-` and `.`",
     ],
     [
       'neither kind nor agent',
@@ -101,7 +101,7 @@ describe('a settings file', () => {
     [
       'a service that goes both ways',
       'services: {s: {agent: "systemd:x", clone: true, follows: A}}\n',
-      'KP434 follows and clone exclude each other: choose one',
+      'KP434 follows and clone cannot be used together: choose one',
     ],
     [
       'a key that another one rules out',

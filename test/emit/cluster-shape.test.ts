@@ -4,16 +4,16 @@ import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 it.each([
-  ['', '', 'N-to-1: a and b are active, c is standby; when a failed node is back, its groups return to it.'],
+  ['', '', 'The new cluster is N-to-1: a and b are active, and c is passive. When a failed node recovers, its resource groups fail back.'],
   [
     'nopreempt',
     'nopreempt',
-    'N+1: a and b are active, c is standby; when a failed node is back, its groups stay where they are.',
+    'The new cluster is N+1: a and b are active, and c is passive. When a failed node recovers, its resource groups do not fail back.',
   ],
   [
     '',
     'nopreempt',
-    'a and b are active, c is standby; when a failed node is back, its groups return to it, except VI_2.',
+    'In the new cluster, a and b are active, and c is passive. When a failed node recovers, its resource groups fail back, except for VI_2.',
   ],
 ])('the shape says of each group whether it goes back: %j and %j', (first, second, shape) => {
   const node = (one: number, two: number) =>
@@ -24,9 +24,9 @@ it.each([
 });
 
 it.each([
-  ['weight 60', 'b', 'b (priority 100, plus the weights of checks), otherwise a (150)'],
-  ['weight 20', 'a', 'a (priority 150), otherwise b (100)'],
-  ['weight -60', 'a', 'a (priority 150), otherwise b (100)'],
+  ['weight 60', 'b', 'b (priority 100, plus the weights of its checks). It fails over to a (priority 150)'],
+  ['weight 20', 'a', 'a (priority 150). It fails over to b (priority 100)'],
+  ['weight -60', 'a', 'a (priority 150). It fails over to b (priority 100)'],
 ])('with a check of %s on the second node only, the report names %s as active', (weight, active, words) => {
   const check = `vrrp_script chk {\nscript /bin/true\n${weight}\n}\n`;
   const { plan } = translateNodes({

@@ -13,18 +13,18 @@ const pair = planNamed('pair');
 
 const headings = [
   '# From Keepalived to Pacemaker',
-  '## To decide, and to do after the migration',
+  '## Decisions and follow-up tasks',
   '## Cluster layout',
   '## Downtime',
   '## What changes on the nodes',
   '## Before the migration',
-  '## Run, check, go back',
+  '## Migrate, check, roll back',
   '## After the migration',
-  '## Instances',
+  '## VRRP instances',
   '## Health checks',
   '## Differences from Keepalived',
   '## Quorum and fencing',
-  '## Every directive',
+  '## Outcomes of the directives',
 ];
 
 /** The cells of a table's row: a backslash keeps a bar inside its cell. */
@@ -69,7 +69,7 @@ describe.each(Object.entries(samplePlans))('the report of %s', (_name, plan) => 
   });
 
   test('counts each directive once', () => {
-    const [, total, counts = ''] = /^(\d+) directives?(.*?)\. The approximate/m.exec(text) ?? [];
+    const [, total, counts = ''] = /^kp2pcm read (\d+) directives?(.*?)\. Directives with/m.exec(text) ?? [];
     const sum = [...counts.matchAll(/\d+/g)].reduce((all, [count]) => all + Number(count), 0);
     expect([Number(total), sum]).toEqual([plan.fates.length, plan.fates.length]);
   });
@@ -89,15 +89,15 @@ describe('where an instance runs', () => {
 
   test('the highest score, then the others, and whether it returns', () => {
     expect(textOf(pair)).toContain(
-      '- **VI_1** (VRID 51) runs on lb1 (priority 1150), otherwise lb2 (1100), and returns to lb1 when that is back.',
+      '- **VI_1** (VRID 51) runs on lb1 (priority 1150). It fails over to lb2 (priority 1100). It fails back when lb1 recovers.',
     );
   });
 
   test('equal priorities with nopreempt: on either node, where it stays', () => {
     expect(withNodes(equal, false)).toContain(
-      'runs on either node (priority 100), and stays where it is after a failover.',
+      'runs on either node (priority 100). It does not fail back after a failover.',
     );
-    expect(withNodes(equal)).toContain('and stays there while the priorities are equal.');
+    expect(withNodes(equal)).toContain('It does not move as long as the priorities are equal.');
   });
 
   test('the priority is that of Keepalived, or not known', () => {
@@ -105,11 +105,11 @@ describe('where an instance runs', () => {
       { node: 'lb1', priority: 150, score: 1150 },
       { node: 'lb2', score: 1149 },
     ];
-    expect(withNodes(nodes)).toContain('runs on lb1 (priority 150), otherwise lb2 (not known), and');
+    expect(withNodes(nodes)).toContain('runs on lb1 (priority 150). It fails over to lb2 (priority unknown). It');
   });
 
   test('a node that may not hold it is never the one', () => {
-    expect(textOf(planNamed('three nodes'))).toMatch(/\*\*VI_web\*\* .*, never \S+, and stays where it is/);
+    expect(textOf(planNamed('three nodes'))).toMatch(/\*\*VI_web\*\* .*\. It never runs on \S+\. It does not fail back/);
   });
 });
 
@@ -135,7 +135,7 @@ test('a check says what it runs, how often, and what follows', () => {
 });
 
 test('an assumed name is listed with its variable', () => {
-  expect(textOf(planNamed('single file'))).toContain('- node2: `NODE2`');
+  expect(textOf(planNamed('single file'))).toContain('- node2 (script variable `NODE2`)');
   expect(textOf(pair)).not.toContain('Names to confirm');
 });
 
@@ -171,7 +171,7 @@ describe('manual directives', () => {
 
   test('a plan without manual steps says so', () => {
     expect(textOf({ ...pair, fates: [], manualSteps: [] })).toContain(
-      '## To decide, and to do after the migration\n\nNone.\n',
+      '## Decisions and follow-up tasks\n\nNone.\n',
     );
   });
 
@@ -199,7 +199,7 @@ test('an approximate part of the plan is named with its reason', () => {
 });
 
 test('it begins with the plan’s id', () => {
-  expect(textOf(pair)).toContain(`Migration ${pair.planId} of `);
+  expect(textOf(pair)).toContain(`The plan ID is ${pair.planId}.`);
 });
 
 test('every command of the run section is one that its script knows', () => {
@@ -226,11 +226,11 @@ test('a command between backticks stays a code span, and nothing else of Markdow
 
 describe('quorum', () => {
   test.each([
-    ['ignore', 2, /every partition runs all addresses/, /starts alone takes the addresses/],
-    ['ignore', 3, /every partition runs all addresses/, /starts alone takes the addresses/],
-    ['stop', 2, /both quorum/, /until both have been in contact/],
+    ['ignore', 2, /every partition activates all VIPs/, /starts alone activates the VIPs/],
+    ['ignore', 3, /every partition activates all VIPs/, /starts alone activates the VIPs/],
+    ['stop', 2, /both keep quorum/, /until both nodes are up and in contact/],
     ['stop', 3, /at least 2 of the 3 nodes/, /until 2 of the 3 nodes are up/],
-    ['stop', 4, /at least 3 of the 4 .* two equal halves, all addresses stop/, /until 3 of the 4/],
+    ['stop', 4, /at least 3 of the 4 .* two equal halves, all VIPs are down/, /until 3 of the 4/],
     ['freeze', 3, /starts nothing new/, /until 2 of the 3/],
     ['suicide', 3, /Fencing is off here/, /until 2 of the 3/],
     ['demote', 5, /at least 3 of the 5/, /until 3 of the 5/],
@@ -245,10 +245,10 @@ describe('quorum', () => {
 
   test('with three nodes somebody has to accept that a minority has no address, unless it keeps them', () => {
     const three = planNamed('three nodes');
-    const said = 'With fewer than 2 of the 3 nodes left, no address is up.';
+    const said = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
     expect(textOf(three)).toContain(said);
     expect(textOf({ ...three, cluster: { ...three.cluster, quorumPolicy: 'freeze' } })).not.toContain(said);
-    expect(textOf({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain('Majority');
+    expect(textOf({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain('needs a majority');
   });
 
   test('the policy of the plan is the one that is told', () => {
@@ -260,7 +260,7 @@ describe('quorum', () => {
   });
 
   test('only with fencing do nodes that start at once wait 20 s', () => {
-    const wait = 'first 20 s after all nodes have started';
+    const wait = 'no resources start in the first 20 s';
     expect(textOf(pair)).not.toContain(wait);
     expect(textOf({ ...pair, cluster: { ...pair.cluster, fencing: 'devices' } })).toContain(wait);
   });
@@ -277,8 +277,8 @@ describe('plan.json', () => {
 });
 
 test.each([
-  ['', 'The cutover does not interrupt the services'],
-  ['global_defs {\nlvs_flush\n}\n', 'The cutover interrupts the services: with `lvs_flush`'],
+  ['', 'The cutover does not interrupt the virtual servers'],
+  ['global_defs {\nlvs_flush\n}\n', 'The cutover interrupts the virtual servers. Because of `lvs_flush`'],
 ])('the report says of balanced services what the cutover does to them: %j', (globals, said) => {
   const server =
     'virtual_server 192.0.2.1 80 {\nprotocol TCP\nlb_algo rr\nlb_kind NAT\nreal_server 192.0.2.9 80 {\n}\n}\n';
@@ -309,9 +309,9 @@ test('a notify script is shown with its arguments, those that Keepalived adds, a
     `vrrp_instance A {\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.5/24\n}\nnotify "/bin/up 'two words' @${name}" root\nnotify_fault /bin/down\n}\n`;
   const text = textOf(translateNodes({ lb1: node('x'), lb2: node('y') }).plan as Plan);
   expect(text).toContain(
-    "| A on lb2 | each change of state | /bin/up 'two words' @y INSTANCE A STATE PRIORITY (as root) |",
+    "| A on lb2 | at every state change | /bin/up 'two words' @y INSTANCE A STATE PRIORITY (as root) |",
   );
-  expect(text).toContain("for example /bin/up 'two words' @x INSTANCE A MASTER 100:");
+  expect(text).toContain("for example: /bin/up 'two words' @x INSTANCE A MASTER 100.");
   const [notify = '', differences] = text.split('## Notify scripts')[1]?.split('## Differences') ?? [];
   expect(notify).toContain('  - vrrp_instance A/notify_fault (');
   expect(differences).not.toContain('notify_fault');
@@ -325,7 +325,7 @@ test('an example of a script is one of this configuration', () => {
 });
 
 describe('the first page', () => {
-  const firstPageOf = (plan: Plan) => textOf(plan).split('## Instances')[0] ?? '';
+  const firstPageOf = (plan: Plan) => textOf(plan).split('## VRRP instances')[0] ?? '';
 
   test('says that an included file was missing, and nobody claims that the nodes ignored it', () => {
     const include = 'include more.conf\ninclude conf.d/*.conf\n';
@@ -334,7 +334,7 @@ describe('the first page', () => {
       /Incomplete: these included files were missing[^#]*- include more\.conf \(lb1\.conf, lb2\.conf\)\n- include conf\.d/,
     );
     expect(text.match(/include more/g)).toHaveLength(1);
-    expect(text).not.toContain('Keepalived ignored them too');
+    expect(text).not.toContain('Keepalived ignores them too');
     expect(textOf(pair)).not.toContain('Incomplete');
   });
 
@@ -345,7 +345,7 @@ describe('the first page', () => {
       lb2: vrrpInstance({ addresses: ['192.0.2.5/24'] }) + vrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
     });
     expect(
-      addresses.filter((address) => firstPageOf(plan).includes(`not ${address.replace(/\/.*/, '')}, for`)),
+      addresses.filter((address) => firstPageOf(plan).includes(`exception is ${address.replace(/\/.*/, '')}: `)),
     ).toEqual(['fe80::5/64']);
   });
 
@@ -374,7 +374,7 @@ describe('the first page', () => {
     const fence = { ...device, id: 'f', agent: 'stonith:fence_ipmilan' } as Plan['resources'][number];
     const text = firstPageOf({ ...pair, secrets, resources: [...pair.resources, fence] });
     expect(text).toContain(
-      'iputils-arping, bc, fence-agents (Ubuntu 24.04: resource-agents-base and -extra; RHEL: iputils, fence-agents-all)',
+      'iputils-arping, bc, fence-agents (these are Debian\'s names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)',
     );
     expect(text).toContain('on lb1, in the file /root/ipmi.');
   });
@@ -382,17 +382,17 @@ describe('the first page', () => {
   test('says by how much the scores are above the priorities', () => {
     const before = 'vrrp_script c {\nscript /bin/c\nweight -120\n}\n';
     const raised = planNodes(vrrpPair({ before, lines: 'track_script {\nc\n}' })).plan;
-    expect(firstPageOf(raised)).toContain("decides; it is Keepalived's priority + 1000.");
-    expect(firstPageOf(planNodes(vrrpPair()).plan)).toContain("decides; it is Keepalived's priority.");
+    expect(firstPageOf(raised)).toContain("The score is Keepalived's priority + 1000.");
+    expect(firstPageOf(planNodes(vrrpPair()).plan)).toContain("The score is Keepalived's priority.");
   });
 
   test.each([
-    ['', 'has no notify_fault and notify_stop.'],
-    ['notify_stop /bin/down', 'has no notify_fault.'],
+    ['', 'lacks notify_fault and notify_stop.'],
+    ['notify_stop /bin/down', 'lacks notify_fault.'],
     ['notify_stop /bin/down\nnotify_fault /bin/down', undefined],
   ])('warns of a notify_backup that is not all: with %j', (more, said) => {
     const text = firstPageOf(planNodes(vrrpPair({ lines: `notify_backup /bin/down\n${more}` })).plan);
-    if (said === undefined) expect(text).not.toContain('has no notify_');
+    if (said === undefined) expect(text).not.toContain('lacks notify_');
     else expect(text).toContain(said);
   });
 });

@@ -53,7 +53,7 @@ describe('the scripts of a plan', () => {
   it('say in the head of migrate.sh what is to be decided: fencing, quorum, and what is left to do', () => {
     const text = textOf('pair', 'migrate.sh');
     const head = text.slice(0, text.indexOf('\n\n'));
-    expect(head).toMatch(/^# - Fencing is off, as Keepalived had none/m);
+    expect(head).toMatch(/^# - Fencing is off, as with Keepalived/m);
     expect(head).not.toContain('Lines that behave differently');
   });
 

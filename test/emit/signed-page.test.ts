@@ -32,8 +32,8 @@ test('nothing says that addresses are away at a planned move, unless they are', 
 
 test('the later way back needs what the page says, and each step of migrate.sh has a line for the night', () => {
   const text = textOf(planNodes(vrrpPair()).plan);
-  const [later = ''] = /^- \*\*The way back.*/m.exec(text) ?? [];
-  for (const kept of ['package keepalived', '/etc/keepalived', '/var/lib/kp2pcm'])
+  const [later = ''] = /^- \*\*A rollback.*/m.exec(text) ?? [];
+  for (const kept of ['keepalived package', '/etc/keepalived', '/var/lib/kp2pcm'])
     expect(later).toContain(kept);
   const rows = text.split('| Stopped in |')[1]?.split('\n\n')[0] ?? '';
   const [migrate] = emitScripts(planNodes(vrrpPair()).plan, ['migrate.sh']);
@@ -43,7 +43,7 @@ test('the later way back needs what the page says, and each step of migrate.sh h
 });
 
 test('the legend explains the signs that the drawing has, and no others', () => {
-  const legendOf = (plan: Plan) => /^`[*?oX]`: .*/m.exec(textOf(plan))?.[0].match(/`.`/g);
+  const legendOf = (plan: Plan) => /^`[*?oX]` marks .*/m.exec(textOf(plan))?.[0].match(/`.`/g);
   expect(legendOf(planNodes(vrrpPair()).plan)).toEqual(['`*`']);
   const same = vrrpInstance();
   expect(legendOf(planNodes({ lb1: same, lb2: same }).plan)).toEqual(['`?`']);

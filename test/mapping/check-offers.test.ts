@@ -21,18 +21,18 @@ describe('the report offers --manage-services for a check', () => {
   };
 
   it.each<[string, ReturnType<typeof both>, TranslateOptions, string[]]>([
-    ['that it replaces', both(configuration('hap')), {}, ['systemd:haproxy instead of check-hap']],
+    ['that it replaces', both(configuration('hap')), {}, ['systemd:haproxy would replace check-hap']],
     [
       'of a host',
       both(configuration('gate', '', ping)),
       {},
-      ['ocf:pacemaker:ping of 192.0.2.1 instead of check-gate'],
+      ['ocf:pacemaker:ping of 192.0.2.1 would replace check-gate'],
     ],
     [
       'next to another service',
       both(configuration('hap')),
       memcached,
-      ['systemd:haproxy instead of check-hap'],
+      ['systemd:haproxy would replace check-hap'],
     ],
     ['but not with reverse', both(configuration('hap weight 5 reverse')), {}, []],
     [
@@ -45,17 +45,17 @@ describe('the report offers --manage-services for a check', () => {
       'that asks for what notify scripts run',
       both(configuration('hap', twins)),
       {},
-      ['systemd:haproxy instead of check-hap'],
+      ['systemd:haproxy would replace check-hap'],
     ],
     ['but not of what kp2pcm.yaml runs', both(configuration('hap')), own, []],
   ])('%s', (_, texts, options, offers) => {
     const { text } = emitReport(planNodes(texts, options).plan);
-    expect([...text.matchAll(/^ {2}- (.* instead of check-.*)$/gm)].map(([, line]) => line)).toEqual(offers);
+    expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(offers);
 
     const managed = planNodes(texts, { ...options, manageServices: true }).plan;
     const checks = managed.resources.filter(({ id }) => /^check-(?:hap|gate)$/.test(id));
     const stays = checks.some((check) => check.kind === 'primitive' && check.agent === 'ocf:kp2pcm:track');
     expect(stays).toBe(offers.length === 0);
-    expect(emitReport(managed).text).not.toContain('instead of check-');
+    expect(emitReport(managed).text).not.toContain('would replace check-');
   });
 });

@@ -23,11 +23,11 @@ describe('nopreempt', () => {
 
   // Two daemons of 2.2.7 with priority 100: the one that returned stayed BACKUP, with the lower and the higher address.
   it.each([
-    ['state MASTER\nnopreempt', 100, 100, false, 'stays there while the priorities are equal'],
-    ['state MASTER\nnopreempt', 90, 100, false, 'returns to n2 when that is back'],
-    ['state MASTER\nnopreempt', 150, 100, true, 'returns to n1 when that is back'],
-    ['nopreempt', 100, 100, false, 'stays where it is after a failover'],
-    ['nopreempt', 150, 100, false, 'stays where it is after a failover'],
+    ['state MASTER\nnopreempt', 100, 100, false, 'does not move as long as the priorities are equal'],
+    ['state MASTER\nnopreempt', 90, 100, false, 'fails back when n2 recovers'],
+    ['state MASTER\nnopreempt', 150, 100, true, 'fails back when n1 recovers'],
+    ['nopreempt', 100, 100, false, 'does not fail back after a failover'],
+    ['nopreempt', 150, 100, false, 'does not fail back after a failover'],
   ])(
     '%j with priority %i next to %i is warned of only where it decides',
     (lines, own, other, warned, returns) => {
@@ -37,7 +37,7 @@ describe('nopreempt', () => {
       });
       const codes = codesOf(translation).filter((code) => code === 'KP109' || code === 'KP304');
       expect(codes.length > 0).toBe(warned);
-      expect(translation.plan && emitReport(translation.plan).text).toContain(`, and ${returns}.`);
+      expect(translation.plan && emitReport(translation.plan).text).toContain(`. It ${returns}.`);
     },
   );
 });

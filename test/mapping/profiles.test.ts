@@ -39,7 +39,7 @@ describe('the standard profile', () => {
       'ocf:heartbeat:ethmonitor',
     ]);
     expect(plan.files).toEqual([]);
-    expect(emitReport(plan).text).toContain('No resource agent of kp2pcm is installed.');
+    expect(emitReport(plan).text).toContain('No kp2pcm resource agent is installed.');
   });
 
   it('needs no --force for any fixture', () => {
@@ -62,7 +62,7 @@ describe('the standard profile', () => {
   it('has a way out in the report for each of our agents in the fixtures', () => {
     for (const [name, plan] of fixturePlans) {
       const { text } = emitReport(plan);
-      expect(text, name).not.toContain('| Remove the line. |');
+      expect(text, name).not.toContain('| Remove the directive. |');
       for (const agent of agentsOf(plan).filter((one) => one.startsWith('ocf:kp2pcm:')))
         expect(text, name).toMatch(new RegExp(`^\\| ${agent} .*:\\d+\\b.* \\| .+\\. \\|$`, 'm'));
     }

@@ -163,7 +163,7 @@ describe('without --manage-services', () => {
 
   it('the scripts run as before, and the report offers the service', () => {
     expect(services(planOf([start, stop], [start, stop], undefined, { manageServices: false }))).toEqual([]);
-    expect(reportOf([start, stop])).toContain('systemd:squid in VI_1 instead of notify-VI_1');
+    expect(reportOf([start, stop])).toContain('systemd:squid in VI_1 would replace notify-VI_1');
     expect(reportOf([start, stop], [fault, start])).toContain('systemd:squid');
   });
 

@@ -47,10 +47,10 @@ it('what is wrong with today’s failover is the first thing that MIGRATION.md s
   const pair = vrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
   const firstPoint = (plan?: Plan) => /^- .*$/m.exec(plan ? emitReport(plan).text : '')?.[0];
   expect(firstPoint(translateNodes(pair).plan)).toMatch(
-    /^- \[ \] \*\*Today vrrp_script chk never moves VI_1 away from lb1\.\*\* .* After the migration it is the same\. To change it: .*lb1\.conf/,
+    /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* After the migration it is the same\. To fix it: .*lb1\.conf/,
   );
   const companion = companionOf('accepted:\n  - message: KP390\n    reason: a test\n');
-  expect(firstPoint(translateNodes(pair, { companion }).plan)).not.toContain('Today');
+  expect(firstPoint(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');
 });
 
 const password = (text: string) => `authentication {\nauth_type PASS\nauth_pass ${text}\n}`;
@@ -71,7 +71,7 @@ it.each([
   const [masters, check, ...more] = plan?.faults ?? [];
   expect(masters?.detail).toMatch(/After the migration .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
-  expect(plan && emitReport(plan).text).toContain('Active/passive after the migration: lb1');
+  expect(plan && emitReport(plan).text).toContain('The new cluster is active/passive: lb1');
 });
 
 it.each([

@@ -49,7 +49,7 @@ function findPlaces(
 function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): string {
   // This command has the origin of its group, whose reason already stands above the command before it.
   const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
-  const reason = isGroupSettings ? 'when the group stays on a node, and when failures move it' : why;
+  const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return visibleLine(from.length > 0 ? `${reason} (${placesInWords(from)})` : reason);
 }
 

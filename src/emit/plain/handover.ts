@@ -111,5 +111,5 @@ export function listCleanups(plan: Plan): string[] {
 export function describeLeftRunning(plan: Plan): string {
   const ids = contentsOf(plan).services.flatMap(({ id, agent }) => (agent.startsWith('ocf:') ? [id] : []));
   if (ids.length === 0) return '';
-  return `Nothing manages ${ids.join(', ')} any more. Restore how they were started before (systemd, /etc/fstab).`;
+  return `Nothing manages ${ids.join(', ')} any more. Restore the previous way of starting these services (systemd or /etc/fstab).`;
 }

@@ -18,7 +18,7 @@ export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnost
       refuse({
         what: 'a plan of the fast profile',
         reason:
-          'The agents of that profile include a resident process, which is written in Python. An output directory keeps its profile unless you give --agents standard.',
+          'The agents of that profile need a background process that is written in Python. An output directory keeps its profile unless you pass --agents standard.',
         origin: undefined,
       }),
     ];
@@ -36,7 +36,7 @@ function refuse({ what, reason, origin }: Obstacle): Diagnostic {
     summary: `--plain cannot migrate ${what}`,
     detail: reason,
     at: spanOfPlace(origin?.from[0]),
-    help: 'use the full scripts: leave out --plain, or give --no-plain if the output directory has plain scripts',
+    help: 'use the full scripts: omit --plain, or pass --no-plain if the output directory has plain scripts',
   });
 }
 
@@ -46,14 +46,14 @@ function findAddressObstacles(plan: Plan): Obstacle[] {
   const add = (id: string, what: string, reason: string) =>
     obstacles.push({ what, reason, origin: byId.get(id)?.origin });
   const virtualMac =
-    'The VIP has to leave an interface that Keepalived has created, in an order that only the full script knows.';
+    'The VIP must be moved off an interface that Keepalived has created. Only the full script has the steps for that.';
   const sameAddress = groupedBy(addresses, ({ address }) => address);
   for (const { resource, address, leaves, interfaces } of addresses) {
     if (leaves) add(resource, `${address}, which has use_${leaves}`, virtualMac);
     if (Object.values(interfaces).includes('lo'))
       add(resource, `${address} on lo`, 'The plain rollback.sh uses lo to keep the VIPs up.');
     if ((sameAddress.get(address)?.length ?? 0) > 1)
-      add(resource, `${address} on several interfaces`, 'The plain scripts expect each VIP in one place.');
+      add(resource, `${address} on several interfaces`, 'The plain scripts expect each VIP on only one interface.');
   }
   for (const { id, agent } of primitives)
     if (agent === 'ocf:kp2pcm:vmac') add(id, `the virtual MAC address of ${id}`, virtualMac);
@@ -68,7 +68,7 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
   return [
     ...balancers.map(({ origin }) => ({
       what: 'a load balancer (virtual_server)',
-      reason: 'The IPVS table and its health checker need a handover that only the full script has.',
+      reason: 'The IPVS table and its health checker need a handover that only the full script performs.',
       origin,
     })),
     ...followed.map(({ group, resource, origin }) => ({
@@ -87,7 +87,7 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
       .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:fifo')
       .map(({ origin }) => ({
         what: 'a notify FIFO',
-        reason: 'The reader of the FIFO needs a handover that only the full script has.',
+        reason: 'The reader of the FIFO needs a handover that only the full script performs.',
         origin,
       })),
   ];
@@ -118,7 +118,7 @@ function findSettingObstacles(plan: Plan): Obstacle[] {
     )
     .map(({ origin }) => ({
       what: 'a tracked file with init_file overwrite',
-      reason: 'Its agent would start beside Keepalived, and overwrite the value on which the VIPs depend.',
+      reason: 'Its agent would start while Keepalived is still running, and would overwrite the value that decides where the VIPs run.',
       origin,
     }));
   return [...settings, ...overwrittenFiles];
@@ -128,7 +128,7 @@ function findChecksOfKeepalived(diagnostics: readonly Diagnostic[]): Obstacle[] 
   return diagnostics
     .filter(({ code }) => code === pacemakerFindings.scriptAsksForKeepalived.code)
     .map(({ at }) => ({
-      what: 'a check that asks whether Keepalived runs',
+      what: 'a check that tests whether Keepalived is running',
       reason:
         'The check would fail on all nodes after the cutover, and stop the VIPs. Remove it from keepalived.conf.',
       origin: { from: at ? [at] : [] },

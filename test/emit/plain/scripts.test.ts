@@ -161,7 +161,7 @@ describe('--plain', () => {
       { before: 'track_file up {\nfile /run/up\ninit_file 1 overwrite\n}\n', lines: 'track_file {\nup\n}' },
     ],
     [
-      'a check that asks whether Keepalived runs',
+      'a check that tests whether Keepalived is running',
       { before: 'vrrp_script up {\nscript "/usr/bin/pidof keepalived"\n}\n', lines: 'track_script {\nup\n}' },
     ],
     ['192.0.2.1 on lo', { addresses: ['192.0.2.1/32 dev lo'] }],
@@ -175,7 +175,7 @@ describe('--plain', () => {
         code: 'KP520',
         summary: `--plain cannot migrate ${what}`,
         at: { file: 'lb1.conf' },
-        help: expect.stringContaining('leave out --plain'),
+        help: expect.stringContaining('omit --plain'),
       },
     ]);
   });

@@ -14,7 +14,7 @@ describe('what a target cannot hold', () => {
     const { value, diagnostics } = emitTarget(planWith(['harmless', text]), target);
     expect(value).toBeUndefined();
     expect(diagnostics.map(({ code, severity, summary }) => ({ code, severity, summary }))).toEqual([
-      { code: 'KP320', severity: 'error', summary: `${target} cannot hold iflabel of p1` },
+      { code: 'KP320', severity: 'error', summary: `${target} cannot represent the parameter iflabel of p1` },
     ]);
   });
 });
