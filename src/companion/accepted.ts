@@ -3,7 +3,10 @@ import { restoreEarlierSummary } from '../earlier-releases/warning-lines/index.t
 import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
-/** Turns the warnings that people have accepted into notes with their reasons, and reports what accepts nothing. */
+/**
+ * Turns each warning that kp2pcm.yaml accepts into a note with the user's reason, and reports entries that match no
+ * warning.
+ */
 export function withAccepted(
   diagnostics: readonly Diagnostic[],
   accepted: readonly AcceptedMessage[],
@@ -18,7 +21,7 @@ export function withAccepted(
   return [...noted, ...idle.map(acceptsNothing)];
 }
 
-/** Whether one of the entries is about the message. */
+/** True if one of the `accepted` entries of kp2pcm.yaml matches the message. */
 export function isAccepted(diagnostic: Diagnostic, accepted: readonly AcceptedMessage[] = []): boolean {
   return accepted.some((entry) => isMeant(entry, diagnostic));
 }

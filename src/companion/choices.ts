@@ -1,15 +1,15 @@
-// What kp2pcm.yaml may choose from. Apart from its readers, which are loaded only if there is such a file.
+// This file lists the values that kp2pcm.yaml can choose from. It is separate from the YAML reader, which is loaded
+// only if a kp2pcm.yaml exists.
 
-/** Pacemaker 3 says `fence` for `suicide`. */
+/** The values of no-quorum-policy. Pacemaker 3 renamed `suicide` to `fence`. */
 export const quorumPolicies = ['ignore', 'stop', 'freeze', 'suicide', 'fence', 'demote'] as const;
 export type QuorumPolicy = (typeof quorumPolicies)[number];
 
 /**
- * A kind of fencing device by a short name.
- *
- * @param needs required parameters (from the agent's metadata and its manual page); agents of clouds ask the instance itself,
- *   and fence_sbd its configuration
- * @param presets defaults of kp2pcm for parameters
+ * Defines a kind of fence device that kp2pcm.yaml can select by a short name.
+ * @param needs the required parameters, according to the agent's metadata and manual page. Cloud agents and fence_sbd
+ * find their settings themselves.
+ * @param presets the parameter values that kp2pcm sets by default
  */
 const row = (
   agent: string,
@@ -18,7 +18,7 @@ const row = (
   presets: Readonly<Record<string, string>> = {},
 ) => ({ agent, what, needs, presets });
 
-/** The names of the parameters are those of fence-agents 4.3 and later: `ip`, not `ipaddr`. */
+/** The built-in kinds of fence device. Parameter names follow fence-agents 4.3 and later (`ip`, not `ipaddr`). */
 export const fenceKinds = {
   ipmi: row('fence_ipmilan', 'IPMI 2.0, also iLO, iDRAC and XCC', ['ip'], { lanplus: '1' }),
   xvm: row('fence_xvm', 'a libvirt virtual machine, through fence_virtd on its host'),

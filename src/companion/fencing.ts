@@ -35,19 +35,22 @@ export type CompanionFencing =
 
 export type FenceDevice = { readonly name: Located<string> } & Read<typeof device>;
 
-/** A node that a device can fence, and its name for the device, if that differs. */
+/** A node that a device can fence. `plug` is the node's name on the device, if that differs from the node name. */
 export interface FencedNode {
   readonly node: Located<string>;
   readonly plug?: string;
 }
 
-/** The devices of a node, level by level; those of one level must all succeed. */
+/** The fencing levels of one node. All devices of a level must succeed for that level to succeed. */
 export interface FenceLevels {
   readonly node: Located<string>;
   readonly levels: readonly (readonly Located<string>[])[];
 }
 
-/** Pacemaker's lists of nodes and plugs are split at spaces, semicolons and colons. */
+/**
+ * A plug name must not contain spaces, semicolons or colons, because Pacemaker splits its host lists at these
+ * characters.
+ */
 const plug = text({
   takes: 'a name without spaces, `;`, `:` and `\\`',
   pattern: /^[^\s;:\\]+$/,
@@ -98,7 +101,7 @@ const settings = mapping({
   ),
 });
 
-/** `none`, or the devices. */
+/** The shape of the `fencing` key, which is either `none` or a mapping with the fence devices. */
 export const fencing: Shape<CompanionFencing> = byKind<CompanionFencing>({
   scalar: made(choice(['none']), (_, { at }) => ({ kind: 'none', at })),
   mapping: made(named('fencing', 'Fencing', settings), (read, { at }) => ({

@@ -21,15 +21,18 @@ export interface Parameter {
   readonly at: Span;
 }
 
-/** Where a script reads a secret when it runs. No output contains a secret. */
+/**
+ * The file or environment variable from which a generated script reads a secret at run time. No output contains the
+ * secret itself.
+ */
 export type SecretReference =
   | { readonly kind: 'file'; readonly path: string }
   | { readonly kind: 'environment'; readonly variable: string };
 
 /**
- * Parameters that hold a secret, by their names in the metadata of the fence agents and the resource agents:
- * password, passwd, snmp_priv_passwd, secret_key, test_passwd, community; and misspelt, `passwrod`. Names of files or programs of the node
- * (password_script, identity_file) are not secrets.
+ * Matches the names of agent parameters that hold a secret, such as password, passwd, secret_key and community, and
+ * misspellings such as `passwrod`. Parameters that name a file or program (password_script, identity_file) do not
+ * match.
  */
 export const secretName =
   /^(?!.*(?:script|file|path)$).*(?:[Pp]ass(?:w|phrase|$|_)|[Pp]wd|[Ss]ecret|(?:^|_)[Tt]oken$|[Aa]pi_?[Kk]ey|private_key|^community$)/;
@@ -57,7 +60,7 @@ const secretReference: Shape<SecretReference> = named(
 
 type Value = string | SecretReference;
 
-/** A secret in the file is refused, and never printed. */
+/** The shape of a secret parameter. It accepts only a reference, and rejects a literal secret without printing it. */
 const onlyReference: Shape<Value> = {
   ...secretReference,
   read(value, reading) {
@@ -77,8 +80,8 @@ function parameterOf({ value: name, at }: Located<string>, value: Value): Parame
 const textOrReference = byKind<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
-/** Parameters of an agent. */
+/** The shape of an agent's parameters. Secret parameters must be given as references. */
 export const parameters = entries(parameterName, textOrReference, parameterOf, secrets);
 
-/** Meta attributes, which hold no secret. */
+/** The shape of a resource's meta attributes. They never hold secrets. */
 export const metaAttributes = entries(parameterName, anyText, parameterOf);

@@ -19,23 +19,26 @@ import { companionFindings } from './findings.ts';
 import type { YamlEntry, YamlValue } from './shape.ts';
 import { shownCompanion } from './shown-companion.ts';
 
-/** Characters that word processors, chats and web pages insert instead of a space and of quotes. */
+/**
+ * These patterns match the characters that word processors, chat programs and web pages insert in place of spaces and
+ * quotes.
+ */
 const blanks = /[\u00a0\u2002-\u200b\u202f\u3000]/g;
 const doubleQuotes = /[“”„‟«»]/g;
 const singleQuotes = /[‘’‚‛‹›]/g;
 
-/** Whether a text without quotes contains a typographic space, or begins with a typographic quote. */
+/** True if an unquoted text contains a typographic space or begins with a typographic quote. */
 export function isTypographic(text: string): boolean {
   return text.search(blanks) >= 0 || /^[“”„‟«»‘’‚‛‹›]/.test(text);
 }
 
-/** Whether such a character may be the cause of an error in a line. */
+/** True if a line contains a typographic quote or space outside its comment, which may explain a syntax error. */
 function hasTypographicSign(line: string): boolean {
   const text = line.replace(/(?:^|\s)#.*$/, '');
   return [blanks, doubleQuotes, singleQuotes].some((signs) => text.search(signs) >= 0);
 }
 
-/** Reports it, with the corrected line; a secret in it is masked. */
+/** Reports a typographic quote or space, and suggests the corrected line with any secret masked. */
 function typographicSign(at: Span, text: string): Diagnostic {
   const line = shownCompanion(text)[at.line - 1] ?? '';
   const right = line.replace(blanks, ' ').replace(doubleQuotes, '"').replace(singleQuotes, "'");
@@ -46,25 +49,30 @@ function typographicSign(at: Span, text: string): Diagnostic {
   });
 }
 
-/** Characters; real files are much smaller, and the parser takes a second for this size. */
+/**
+ * The maximum size of kp2pcm.yaml, in characters. Real files are much smaller, and parsing this size takes about a
+ * second.
+ */
 export const maxCharacters = 256 * 1024;
-/** Values that may be made of the file, aliases counted each time: an alias of aliases of aliases has billions. */
+/**
+ * The maximum number of values after aliases are expanded. Nested aliases could otherwise expand to billions of values.
+ */
 const maxValues = 20_000;
-/** The parser calls itself for each level, and V8 ends the process when the stack is full in the wrong moment. */
+/** The maximum nesting depth. The YAML parser is recursive, and a stack overflow can make V8 abort the process. */
 const maxDepth = 100;
-/** One typing error causes many others. */
+/** Only this many syntax errors are reported, because one typo causes many follow-up errors. */
 const maxSyntaxErrors = 5;
 
-/** Reads one YAML document. The value is undefined where there is none, or where it is not sound. */
+/** Parses one YAML document. The value is undefined if the document is empty or has a syntax error. */
 export function readYaml(text: string, file: string): Reported<YamlValue | undefined> {
   if (text.length > maxCharacters) return refuse('unreadable', `${file} is larger than 256 kB`);
   if (mayBeDeep(text)) return refuse('notRead', `${file} is nested too deeply`);
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
-    // Every scalar remains text.
+    // The failsafe schema keeps every scalar as a string.
     schema: 'failsafe',
-    // Messages of our own; and those of the parser quote the text, which may be a password.
+    // The parser's own messages quote the source text, which may contain a password, so kp2pcm writes its own.
     prettyErrors: false,
     uniqueKeys: false,
   });
@@ -77,7 +85,7 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   });
   if (wrong.length > 0) return { value: undefined, diagnostics: onePerLine(wrong).slice(0, maxSyntaxErrors) };
   const { contents } = document;
-  // `---` alone has an empty one.
+  // A file that contains only `---` is parsed as an empty scalar.
   if (!contents || (isScalar(contents) && contents.type === 'PLAIN' && contents.source === ''))
     return { value: undefined, diagnostics: [] };
   const converted = new Conversion(place, text);
@@ -92,12 +100,13 @@ function syntaxError({ code, pos }: YAMLError, document: Document, place: PlaceO
     const [summary, help] = syntaxInWords[code] ?? [`this line is not valid YAML (${code})`];
     return report(finding, { summary, at: place(pos[0], pos[1]), help });
   }
-  // The parser notices at the end; the author looks for the beginning.
+  // The parser reports an unclosed quote or bracket at the end of the text, but the opening character is more useful to
+  // the user.
   const summary = 'this quote or bracket is not closed';
   return report(finding, { summary, at: place(opened, opened + 1), help: 'close it before the next line' });
 }
 
-/** Where the innermost quote or bracket opens that a place lies in. */
+/** Returns the offset of the innermost opening quote or bracket that encloses the given offset. */
 function openAt(document: Document, offset: number): number | undefined {
   let found: number | undefined;
   visit(document, {
@@ -115,7 +124,10 @@ function refuse(finding: 'unreadable' | 'notRead', summary: string): Reported<un
   return { value: undefined, diagnostics: [report(companionFindings[finding], { summary })] };
 }
 
-/** Looks for depth without a parser: it may find some where there is only text with many brackets. */
+/**
+ * True if the text may be nested too deeply for the parser. This is a quick estimate, so a string with many brackets
+ * can also trigger it.
+ */
 function mayBeDeep(text: string): boolean {
   let depth = 0;
   for (const sign of text) {
@@ -141,12 +153,12 @@ function placesIn(file: string, lines: LineCounter, text: string): PlaceOf {
   };
 }
 
-/** Makes values of the parser's nodes; invalid ones are omitted and reported. */
+/** Converts the YAML parser's nodes into YamlValue objects. Unsupported nodes are reported and omitted. */
 class Conversion {
   readonly diagnostics: Diagnostic[] = [];
   private readonly place: PlaceOf;
   private readonly text: string;
-  /** What each anchor names at this point of the document, and which of them are still open around it. */
+  /** `anchors` maps each anchor name to its latest node. `open` holds the collections that enclose the current node. */
   private readonly anchors = new Map<string, ParsedNode>();
   private readonly open = new Set<ParsedNode>();
   private values = 0;
@@ -249,7 +261,10 @@ class Conversion {
   }
 }
 
-/** What the parser found, and what to do, in words without the text itself, which may be a secret. */
+/**
+ * The message and the advice for each error code of the YAML parser. They never quote the source text, which may
+ * contain a secret.
+ */
 const syntaxInWords: Partial<Record<ErrorCode, readonly [summary: string, help?: string]>> = {
   TAB_AS_INDENT: ['YAML does not allow tabs for indentation', 'indent with spaces'],
   BAD_INDENT: [

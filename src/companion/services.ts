@@ -26,7 +26,7 @@ import {
   yes,
 } from './shape.ts';
 
-/** Something that follows an instance, or runs on every node. */
+/** A service from kp2pcm.yaml. It either moves with the VIPs of an instance or runs on every node. */
 export interface Service {
   readonly name: Located<string>;
   readonly what: ServiceKind;
@@ -39,9 +39,11 @@ export interface Service {
 export type ServicePlace =
   | {
       readonly kind: 'follows';
-      /** A vrrp_instance, or a vrrp_sync_group. */
+      /** The name of the vrrp_instance or vrrp_sync_group that the service follows. */
       readonly instance: Located<string>;
-      /** When it starts; NFS has both, and others start after the addresses by default. */
+      /**
+       * Whether the service starts before or after the VIPs. An NFS service has resources on both sides of the VIPs.
+       */
       readonly start: 'before' | 'after';
     }
   | {
@@ -50,7 +52,10 @@ export type ServicePlace =
       readonly neededBy: readonly NeededBy[];
     };
 
-/** An instance that prefers nodes with the service by this score, or runs only there. */
+/**
+ * An instance that depends on a cloned service. It prefers nodes where the service runs by `score`, or requires such a
+ * node if the score is INFINITY.
+ */
 export interface NeededBy {
   readonly instance: Located<string>;
   readonly score: number | 'INFINITY';
@@ -74,7 +79,7 @@ export interface ServiceOperation {
   readonly interval?: string;
   readonly timeout?: string;
   readonly onFail?: string;
-  /** OCF_CHECK_LEVEL of a deep monitor. */
+  /** The value of OCF_CHECK_LEVEL, which selects a more thorough monitor operation. */
   readonly checkLevel?: number;
 }
 
@@ -171,7 +176,7 @@ const operationNamed = (name: ServiceOperation['name']): Shape<ServiceOperation>
 
 const { scalar: oneMonitor, list: monitors } = oneOrMore(operationNamed('monitor'));
 
-/** The operations of a service. */
+/** The shape of the `operations` key of a service. */
 const operations: Shape<readonly ServiceOperation[]> = named(
   'operations',
   'The operations',
@@ -269,7 +274,7 @@ const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
   return what && { what, place, parameters: read.parameters, operations: read.operations, meta: read.meta };
 });
 
-/** The services, by names that the user chooses. */
+/** The shape of the `services` key, which maps user-chosen names to services. */
 export const services: Shape<readonly Service[]> = byName(
   resourceName,
   named('service', 'A service', service),

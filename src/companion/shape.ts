@@ -10,15 +10,18 @@ import {
 import { companionFindings } from './findings.ts';
 
 /**
- * A YAML document as kp2pcm reads it: every scalar is the text in the file, since the parameters of agents are texts, and
- * YAML's own types would turn `4.10` into 4.1.
+ * A parsed YAML value. Every scalar keeps its original text, because agent parameters are strings and YAML's own types
+ * would turn `4.10` into 4.1.
  */
 export type YamlValue = YamlScalar | YamlList | YamlMapping;
 
 interface YamlScalar {
   readonly kind: 'scalar';
   readonly text: string;
-  /** Without quotes: for an editor's schema such a `true` or `10` is not text. */
+  /**
+   * True if the scalar has no quotes. Editors that use the JSON Schema do not treat an unquoted `true` or `10` as a
+   * string.
+   */
   readonly plain: boolean;
   readonly at: Span;
 }
@@ -41,7 +44,7 @@ export interface YamlEntry {
   readonly value: YamlValue;
 }
 
-/** The type of a scalar in YAML's core schema. */
+/** Returns the type that YAML's core schema gives to a scalar. */
 function coreType({ text, plain }: YamlScalar): 'text' | 'number' | 'flag' | 'nothing' {
   if (!plain) return 'text';
   if (/^(?:~|null|Null|NULL|)$/.test(text)) return 'nothing';
@@ -52,35 +55,35 @@ function coreType({ text, plain }: YamlScalar): 'text' | 'number' | 'flag' | 'no
   return whole.test(text) || broken.test(text) ? 'number' : 'text';
 }
 
-/** A value and its place in kp2pcm.yaml. */
+/** A value together with its location in kp2pcm.yaml. */
 export interface Located<T> {
   readonly value: T;
   readonly at: Span;
 }
 
-/** The part of JSON Schema that kp2pcm.yaml needs. */
+/** A JSON Schema, or a part of one. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /**
- * The allowed value of one key of kp2pcm.yaml: how it is read, and its JSON Schema. Both come from one description, so that
- * an editor and kp2pcm agree; a test compares the two.
+ * Describes the values that one key of kp2pcm.yaml accepts. A shape provides both the reader and the JSON Schema, so
+ * that editors and kp2pcm accept the same files. A test compares the two.
  */
 export interface Shape<T> {
   readonly schema: JsonSchema;
-  /** Parts with names of their own, for `$defs`. */
+  /** The named sub-schemas that this shape refers to. They go into `$defs` of the JSON Schema. */
   readonly parts: Readonly<Record<string, JsonSchema>>;
-  /** In a sentence after «takes»: `a text`, `a list`. */
+  /** A description of the expected value, such as `a list`, for error messages of the form "KEY takes …". */
   readonly takes: string;
-  /** The value; undefined if it is wrong, which is reported then. */
+  /** Validates and converts a value. Reports an error and returns undefined if the value is invalid. */
   read(value: YamlValue, reading: Reading): T | undefined;
 }
 
-/** The value that a shape reads. */
+/** The type of the value that a shape returns after reading. */
 export type Read<S> = S extends Shape<infer T> ? T : never;
 
-/** The reader's position and its messages. */
+/** The state of reading kp2pcm.yaml: the path of the current key, and the messages reported so far. */
 export class Reading {
-  /** `fencing.devices.ipmi-lb1`; empty for the whole file. */
+  /** The dotted path of the current key, such as `fencing.devices.ipmi-lb1`. It is empty at the top level. */
   readonly path: string;
   private readonly said: Diagnostic[];
 
@@ -98,14 +101,14 @@ export class Reading {
     return undefined;
   }
 
-  /** The result of `read`, unless it reports something. */
+  /** Calls `read` and returns its result, or undefined if `read` reported a message. */
   ifSound<T>(read: () => T): T | undefined {
     const before = this.said.length;
     const value = read();
     return this.said.length === before ? value : undefined;
   }
 
-  /** The value has the wrong kind. Its text is not printed: it may be a secret in the wrong place. */
+  /** Reports a value of the wrong type. The message does not quote the value, because it may be a misplaced secret. */
   wrongKind(value: YamlValue, takes: string): undefined {
     const isEmpty =
       value.kind === 'mapping'
@@ -121,12 +124,15 @@ export class Reading {
   }
 }
 
-/** A value together with its place. */
+/** Wraps a shape so that its result includes the location of the value in the file. */
 export function located<T>(shape: Shape<T>): Shape<Located<T>> {
   return made(shape, (value, { at }) => ({ value, at }));
 }
 
-/** A shape that other places use by name, and that the documentation has a section for. */
+/**
+ * Gives a shape a name. The shape becomes an entry in `$defs` of the JSON Schema and gets its own section in the
+ * documentation.
+ */
 export function named<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
   return {
     ...shape,
@@ -135,7 +141,7 @@ export function named<T>(name: string, title: string, shape: Shape<T>): Shape<T>
   };
 }
 
-/** A shape whose value is converted after reading. */
+/** Wraps a shape so that its result is converted by `make` after reading. */
 export function made<T, U>(shape: Shape<T>, make: (read: T, value: YamlValue) => U | undefined): Shape<U> {
   return {
     ...shape,
@@ -146,16 +152,16 @@ export function made<T, U>(shape: Shape<T>, make: (read: T, value: YamlValue) =>
   };
 }
 
-/** A text, whatever type YAML gives it. */
+/** The format that a string value or a key must have. */
 interface Pattern {
-  /** In a sentence after «takes». */
+  /** A description of the format, for error messages of the form "KEY takes …". */
   readonly takes: string;
   readonly pattern: RegExp;
-  /** Whether a plain number is accepted as text: `10` for ten seconds. */
+  /** True if an unquoted integer is accepted too, such as `10` for ten seconds. */
   readonly numbers?: true;
 }
 
-/** A text of some form. */
+/** Returns the shape of a string that must match a pattern. */
 export function text({ takes, pattern, numbers }: Pattern): Shape<string> {
   const written: JsonSchema = { type: 'string', pattern: pattern.source };
   const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
@@ -172,7 +178,10 @@ export function text({ takes, pattern, numbers }: Pattern): Shape<string> {
   });
 }
 
-/** Any value, as the text in the file: the parameters of agents are texts. */
+/**
+ * The shape of any non-empty scalar, returned as its original text. It is used for agent parameters, which are always
+ * strings.
+ */
 export const anyText: Shape<string> = scalar(
   'a single value',
   { type: ['string', 'number', 'boolean'] },
@@ -191,12 +200,12 @@ export function choice<const T extends string>(words: readonly T[]): Shape<T> {
   });
 }
 
-/** Only `true`: otherwise the key is omitted. */
+/** The shape of a flag that accepts only `true`. To turn the flag off, the user omits the key. */
 export const yes: Shape<true> = scalar('true', { const: true }, (value, reading) =>
   coreType(value) === 'flag' && /^true$/i.test(value.text) ? true : wrongText(value, 'true', reading),
 );
 
-/** A whole number, or a word instead if there is one. */
+/** Returns the shape of an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
 export function wholeNumber<const Word extends string = never>(
   minimum: number,
   maximum: number,
@@ -240,30 +249,30 @@ function wrongText(
   return reading.report(companionFindings.wrongValue, { summary, at, help });
 }
 
-// The forms of texts that several places of kp2pcm.yaml take.
+// The string formats below are used by several keys of kp2pcm.yaml.
 
-/** Valid as an id in XML and as an argument of pcs. */
+/** The format of a resource name. It is valid both as an XML ID and as an argument of pcs. */
 export const resourceName = {
   takes: 'a name of letters, digits, `_`, `-` and `.` that starts with a letter or `_`',
   pattern: /^[A-Za-z_][A-Za-z0-9_.-]{0,62}$/,
 };
 
-/** Of an agent's parameter: a word with `=` in it would be cut there by pcs. */
+/** The format of an agent parameter name. It must not contain `=`, because pcs splits the argument there. */
 export const parameterName = {
   takes: 'a parameter name of letters, digits, `_`, `-` and `.`',
   pattern: /^[A-Za-z_][A-Za-z0-9_.-]*$/,
 };
 
-/** As the command line takes it for a configuration's node. */
+/** The format of a node name. It is the same as for node names on the command line. */
 export const nodeName = {
   takes: 'the name of a node',
   pattern: /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}(?:\.[A-Za-z0-9][A-Za-z0-9_-]{0,62})*$/,
 };
 
-/** A vrrp_instance or a sync group: whatever Keepalived takes for a name. */
+/** The format of the name of a vrrp_instance or sync group. Keepalived accepts almost any name. */
 export const instanceName = { takes: 'the name of an instance', pattern: /^\S(?:[\s\S]*\S)?$/ };
 
-/** Pacemaker's own units; a bare number is seconds. */
+/** The shape of a duration in Pacemaker's units. A number without a unit means seconds. */
 export const time = text({
   takes: 'a time such as 10s, 500ms or 2min',
   pattern: /^\d{1,9}(?:us|ms|s|sec|m|min|h|hr)?$/,
@@ -272,10 +281,10 @@ export const time = text({
 
 export const path = text({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
-/** One line: a parameter, a word of a command, a line of a comment. */
+/** The shape of a non-empty string without line breaks. */
 export const line = text({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
-/** A list of one item or more. */
+/** Returns the shape of a list that has at least one item. */
 export function list<T>(item: Shape<T>): Shape<readonly T[]> {
   const takes = 'a list';
   return {
@@ -300,8 +309,8 @@ export function list<T>(item: Shape<T>): Shape<readonly T[]> {
 }
 
 /**
- * Keys that the user chooses, each with a value of one shape; keys that match a pattern may have another shape. `entryOf`
- * makes one thing of a key and its value.
+ * Returns the shape of a mapping whose keys the user chooses. All values have the same shape, except for keys that
+ * match `special.pattern`. `entryOf` combines a key and its value into one entry of the result.
  */
 export function entries<T, Entry>(
   name: Pattern,
@@ -337,18 +346,21 @@ export function entries<T, Entry>(
   };
 }
 
-/** The same for values that are objects: each with its name. */
+/**
+ * Returns the shape of a mapping from user-chosen names to objects. Each resulting object gets its key as the field
+ * `name`.
+ */
 export function byName<T>(name: Pattern, shape: Shape<T>): Shape<readonly ({ name: Located<string> } & T)[]> {
   return entries(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
-/** A known key of a mapping. */
+/** The definition of one fixed key of a mapping. */
 interface Field<T, Sure extends boolean = boolean> {
   readonly shape: Shape<T>;
-  /** There is always a value: that of the file, or the default. */
+  /** True if the key always has a value after reading, either from the file or from the default. */
   readonly sure: Sure;
   readonly otherwise?: T;
-  /** For the documentation: a sentence. */
+  /** The description of the key, for the documentation and the JSON Schema. */
   readonly what: string;
 }
 
@@ -360,7 +372,7 @@ export function optional<T>(shape: Shape<T>, what: string): Field<T, false> {
   return { shape, sure: false, what };
 }
 
-/** Empty by default. */
+/** Defines an optional key whose value defaults to an empty list. */
 export function optionalList<T>(shape: Shape<readonly T[]>, what: string): Field<readonly T[], true> {
   return { shape, sure: true, otherwise: [], what };
 }
@@ -374,15 +386,15 @@ type ReadFields<F extends Fields> = {
 
 type ValueOf<F> = F extends Field<infer T> ? T : never;
 
-/** Rules for the keys of a mapping together. */
+/** Rules about which keys of a mapping may appear together. */
 interface KeyRules {
-  /** Exactly one key of each of these lists is required. */
+  /** From each of these lists, exactly one key must be present. */
   readonly oneOf?: readonly (readonly string[])[];
-  /** The first key excludes the others. */
+  /** Maps a key to the other keys that must not appear together with it. */
   readonly excludes?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Known keys, each with a shape of its own. */
+/** Returns the shape of a mapping with fixed keys, each of which has its own shape. */
 export function mapping<const F extends Fields>(fields: F, rules: KeyRules = {}): Shape<ReadFields<F>> {
   const takes = 'a mapping';
   const known = Object.entries(fields);
@@ -460,7 +472,9 @@ function mappingSchema(
   };
 }
 
-/** One shape for single values, another for lists or mappings: the kind of the value decides which. */
+/**
+ * Returns a shape that picks one of the given shapes, depending on whether the value is a scalar, a list or a mapping.
+ */
 export function byKind<T>(shapes: {
   readonly scalar?: Shape<T>;
   readonly list?: Shape<T>;
@@ -479,7 +493,7 @@ export function byKind<T>(shapes: {
   };
 }
 
-/** For `byKind`: a single value, or a list of several. */
+/** Returns the alternatives for `chooseShapeByKind` that accept either a single item or a list of items. */
 export function oneOrMore<T>(item: Shape<T>) {
   return { scalar: made(item, (single): readonly T[] => [single]), list: list(item) };
 }

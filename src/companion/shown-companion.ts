@@ -2,18 +2,21 @@ import { secretName } from './parameters.ts';
 
 const maskedSecret = '********';
 
-/** A key and its colon, at the start of a line, of an item or within braces. */
+/** Matches a YAML key and its colon at the start of a line, in a list item, or inside braces. */
 const keyWithValue = /(?<=^|[\s{,-])(["']?)([A-Za-z_][\w.-]*)\1(\s*:(?:\s+|$))/g;
 
-/** Names of secrets, also misspelt; more than those that are refused, since masking too much does no harm. */
+/**
+ * True if a key might hold a secret, even if it is misspelt. This matches more keys than `secretName`, because masking
+ * too much is harmless.
+ */
 const mayBeSecret = (key: string) =>
   secretName.test(key) || /^(?!.*(?:script|file|path)$).*(?:passw|pwd|secret)/i.test(key);
 
 const reference = /^\{?\s*(?:file|environment)\s*:/;
 
 /**
- * The lines of kp2pcm.yaml as code frames may show them: a secret after its key, or in the deeper lines below it, is
- * masked. It works on lines, so that it also does for text that is not valid YAML.
+ * Returns the lines of kp2pcm.yaml with secrets masked, for source excerpts in messages. A secret is the text after a
+ * secret key, and any more deeply indented lines below it. The masking is line-based, so it also works on invalid YAML.
  */
 export function shownCompanion(text: string): string[] {
   let secretIndent = Number.POSITIVE_INFINITY;

@@ -14,7 +14,10 @@ const how = [
   'On SLES the role uses crmsh, and supports neither alerts nor the constraint option score-attribute.',
 ];
 
-/** What the role's variables are made of. A list without items is left out; `#` is a comment above an item of a list. */
+/**
+ * The values that the generated YAML can contain. An empty list is omitted, and a field named `#` becomes a comment
+ * above its list item.
+ */
 type Item = string | Fields | Fields[];
 type Value = string | Item[] | Fields;
 interface Fields {
@@ -22,7 +25,7 @@ interface Fields {
 }
 type Values = Readonly<Record<string, string>>;
 
-/** ha_cluster.yml: the cluster as variables of the Ansible role. */
+/** Renders ha_cluster.yml, which describes the cluster as variables for the Ansible role ha_cluster. */
 export function ansibleVariables(plan: Plan): string {
   const names = plan.nodes.map(({ name }) => name).join(', ');
   const isIncomplete = contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes);
@@ -38,7 +41,10 @@ export function ansibleVariables(plan: Plan): string {
   return `${head.map((line) => `# ${line}`.trimEnd()).join('\n')}\n---\n${variables.join('\n\n')}\n`;
 }
 
-/** The role runs `pcs property set` without --force, and would fail at such a property. */
+/**
+ * Explains why a property is left out. The role runs `pcs property set` without --force, so it would fail on this
+ * property.
+ */
 function explainRefusedProperty({ name, value, origin }: Property): string {
   return `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. Purpose of the property: ${origin.why}. After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`;
 }
@@ -53,7 +59,7 @@ function variablesOf(plan: Plan): Fields {
   const timers = pairs(linkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
-    // By default the role installs the agents of no cloud.
+    // By default, the role does not install the fence agents for cloud providers.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
     node_options: nodeOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
@@ -67,7 +73,7 @@ function variablesOf(plan: Plan): Fields {
         meta_attrs: attributes(meta),
       }),
     ),
-    // Without an id of its own it is called as pcs calls it: so is the plan's.
+    // No clone ID is given, because the default ID of pcs is the one that the plan uses.
     resource_clones: clones.map(({ of, meta, origin }) =>
       explained(origin, { resource_id: of, meta_attrs: attributes(meta) }),
     ),
@@ -99,7 +105,7 @@ function variablesOf(plan: Plan): Fields {
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
       explained(origin, {
         id,
-        // The role ends with an error without one, though it calls it optional.
+        // The role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
         path,
         instance_attrs: attributes(options),
@@ -117,7 +123,10 @@ function explained(origin: Origin, fields: Fields): Fields {
   return { '#': whyLine(origin), ...fields };
 }
 
-/** Without an address of every node the role takes the names of all, as the commands do. */
+/**
+ * Returns the node addresses for the role. If any node has no known address, the list is empty and the role uses the
+ * node names.
+ */
 function nodeOptions({ nodes }: Plan): Fields[] {
   const links = corosyncLinks(nodes);
   if (links === 0) return [];
@@ -129,10 +138,14 @@ function nodeOptions({ nodes }: Plan): Fields[] {
   }));
 }
 
-/** Operations that the plan does not name come from the agent, as with pcs: `copy_operations_from_agent` is the default. */
+/**
+ * Converts a primitive into role variables. The role takes missing operations from the agent's metadata, just as pcs
+ * does.
+ */
 function primitive(resource: Primitive): Fields {
   const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
-  // The role has one set of parameters for a resource. The default of one that differs would be wrong on some nodes.
+  // The role has only one set of parameters per resource. A parameter that differs between nodes is omitted, because
+  // any single value would be wrong on some node.
   const shared = Object.fromEntries(
     Object.entries(own).filter(([name]) => first?.attributes[name] === undefined),
   );
@@ -159,7 +172,10 @@ function location(constraint: Constraint): Fields {
   });
 }
 
-/** The role has lists of sets, of which it reads the first. */
+/**
+ * Wraps name-value pairs in the structure that the role expects: a list of attribute sets, of which it reads only the
+ * first.
+ */
 function attributes(values: Values): Fields[] {
   return Object.keys(values).length > 0 ? [{ attrs: pairs(values) }] : [];
 }

@@ -6,8 +6,9 @@ import { scriptNames } from './script-parts.ts';
 import { emitScripts } from './scripts.ts';
 
 /**
- * The artefacts of a plan, the whole bundle if no names are given, in the bundle's order.
- * `pcs` is the dialect that the plan was made with: the plan itself does not remember it. The same plan gives the same bytes. What is not asked for is not rendered: it would double the time of a small run.
+ * Renders the requested output files of a plan, or all of them if `names` is absent. The same plan always gives the
+ * same bytes. Files that are not requested are not rendered, which halves the time of a small run.
+ * @param pcs the pcs dialect that the plan was made with, which the plan itself does not store
  */
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);

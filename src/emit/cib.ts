@@ -15,13 +15,19 @@ import { whyLine } from './command-words.ts';
 import { targetHead } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
-/** The score of a location constraint, as every form of the configuration calls it: its own, or the value of an attribute. */
+/**
+ * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
+ * attribute name.
+ */
 export function scoreOption(constraint: Constraint): Readonly<Record<string, string>> {
   if (constraint.kind === 'score-attribute') return { 'score-attribute': constraint.attribute };
   return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
 }
 
-/** Alternatives, of which one is enough; one without a value only asks whether the attribute is there. */
+/**
+ * Returns the comparisons of a location rule, which are joined by "or". A comparison without a value tests whether the
+ * attribute is defined.
+ */
 function comparisonsOf(
   rule: AttributeRule,
 ): { readonly attribute: string; readonly operation: string; readonly value?: string }[] {
@@ -32,7 +38,7 @@ function comparisonsOf(
   return [{ attribute, operation: rule.operation, value: rule.value }];
 }
 
-/** When a rule holds, as words of pcs, without the node that it may be for. */
+/** Returns the condition of a location rule as pcs arguments, without the restriction to a single node. */
 export function ruleCondition(rule: AttributeRule): string[] {
   const compared = comparisonsOf(rule);
   const words = compared.flatMap(({ attribute, operation, value }) =>
@@ -41,17 +47,17 @@ export function ruleCondition(rule: AttributeRule): string[] {
   return rule.node !== undefined && compared.length > 1 ? ['(', ...words.slice(1), ')'] : words.slice(1);
 }
 
-/** The same in one line, with the node. */
+/** Returns the whole condition of a location rule as one string, including the restriction to a single node. */
 export function ruleInWords(rule: AttributeRule): string {
   const there = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
   return [...ruleCondition(rule), ...there].join(' ');
 }
 
 /**
- * How long the agents advertise in their metadata that a start and a monitor may take, the same in resource-agents 4.7
- * (Debian 11) to 4.16 (Debian 13); those of kp2pcm say 20 s. `pcs resource create` reads it on the node and adds each
- * operation that the command does not name; where nobody reads it, a start would have Pacemaker's 20 s. The replay of the
- * fixtures shows when a row is missing.
+ * The start and monitor timeouts that these agents advertise in their metadata, in resource-agents 4.7 (Debian 11) to
+ * 4.16 (Debian 13). `pcs resource create` copies them into the CIB. The other output formats must state them, or
+ * Pacemaker would use its default of 20 s. The tests that replay the fixtures with pcs fail if an agent is missing
+ * here.
  */
 const advertisedTimeouts: Readonly<Record<string, string>> = {
   'ocf:heartbeat:IPaddr2': '20s',
@@ -60,7 +66,10 @@ const advertisedTimeouts: Readonly<Record<string, string>> = {
   'ocf:pacemaker:ping': '60s',
 };
 
-/** All operations of a primitive as the cluster will have them: the plan's, then what the agent advertises besides. */
+/**
+ * Returns all operations that a primitive will have in the cluster: those of the plan, plus the defaults from the
+ * agent's metadata.
+ */
 export function allOperations({ agent, operations }: Primitive): Operation[] {
   const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
   const advertised = timeout !== undefined && [
@@ -78,27 +87,30 @@ export function allOperations({ agent, operations }: Primitive): Operation[] {
   ];
 }
 
-/** The oldest schema that Pacemaker 3 takes, and the newest that every Pacemaker 2 knows: newer ones upgrade it. */
+/**
+ * The oldest CIB schema that Pacemaker 3 accepts. Every Pacemaker 2 release supports it too, and newer releases upgrade
+ * it.
+ */
 const schema = 'pacemaker-3.0';
 
 /**
- * Without one, `pcs -f cib.xml resource …` fails, since Pacemaker makes differences in a form of its first releases; with
- * one that is above its own it takes no change at all. So the one of Pacemaker 2.0.0 (tried with pcs 0.11.5 on 2.1.5:
- * 3.0.0 and 3.16.2 fail, 3.0.14 and 3.1.0 do not).
+ * The CRM feature set of Pacemaker 2.0.0. Without a feature set, `pcs -f cib.xml resource …` fails, and Pacemaker
+ * rejects changes to a CIB whose feature set is newer than its own. With pcs 0.11.5 and Pacemaker 2.1.5, 3.0.14 and
+ * 3.1.0 work, while 3.0.0 and 3.16.2 fail.
  */
 const featureSet = '3.1.0';
 
-// In short options: XML has no room for two hyphens in a comment.
+// These instructions use short options, because an XML comment must not contain two hyphens in a row.
 const how = [
   'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
   'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
   'The node IDs are the ones that pcs cluster setup assigns if it is given the nodes in this order. crm_node -l shows the IDs in your cluster.',
 ];
 
-/** cib.xml: the configuration that the commands of the plan reach, as one document. */
+/** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function cibXml(plan: Plan): string {
   const head = targetHead(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
-  // Of a node without a state crm_verify takes for granted that it must be fenced, and warns.
+  // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
   const states = plan.nodes.flatMap(({ name }, index) =>
     element('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
   );
@@ -112,7 +124,10 @@ export function cibXml(plan: Plan): string {
   ].join('\n');
 }
 
-/** The configuration, as lines. The ids of lists, pairs and operations are those that pcs makes. */
+/**
+ * Returns the XML lines of the CIB's configuration section. Attribute sets, name-value pairs and operations get the
+ * same IDs as with pcs.
+ */
 export function configurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
@@ -154,7 +169,7 @@ function resourceXml(resource: Resource, plan: Plan): string[] {
   return [why(origin), ...element(kind, { id }, [...members, ...valuesXml('meta_attributes', id, meta)])];
 }
 
-/** A primitive as lines. */
+/** Returns the XML lines of a primitive. */
 export function primitiveXml(primitive: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = primitive;
   const operations = allOperations(primitive).flatMap((operation) => operationXml(id, operation));
@@ -168,7 +183,10 @@ export function primitiveXml(primitive: Primitive): string[] {
   ]);
 }
 
-/** Parameters that hold on one node, as XML before and after the node's name. They come before those for all nodes. */
+/**
+ * Returns the XML for parameters that apply on one node only, split into the text before and after the node name. These
+ * parameters take precedence over the ones for all nodes.
+ */
 export function nodeAttributesElement(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;
   const onNode = { id: `${id}-expr`, attribute: '#uname', operation: 'eq', value: '@' };
@@ -180,7 +198,7 @@ export function nodeAttributesElement(resource: string, index: number, values: V
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** `ocf:heartbeat:IPaddr2` has a provider, `systemd:nginx` has none. */
+/** Splits an agent name into the XML attributes class, provider and type. Only OCF agents have a provider. */
 function agentAttributes(agent: string): Values {
   const [family = '', ...rest] = agent.split(':');
   const [provider = ''] = rest;
@@ -190,13 +208,13 @@ function agentAttributes(agent: string): Values {
 
 function operationXml(resource: string, { name, options }: Operation): string[] {
   const id = `${resource}-${name}-interval-${options['interval']}`;
-  // What the agent is told is no attribute of the operation.
+  // OCF_CHECK_LEVEL is a parameter for the agent, so it goes into instance_attributes and not onto the op element.
   const { OCF_CHECK_LEVEL: depth, ...own } = options;
   const told = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
   return element('op', { id, name, ...own }, valuesXml('instance_attributes', id, told));
 }
 
-/** A location constraint as pcs makes it. */
+/** Returns the XML lines of a location constraint, in the same form as pcs writes it. */
 export function locationXml(constraint: Constraint): string[] {
   const { id, resource: rsc, kind, node } = constraint;
   return kind === 'prefers' || kind === 'avoids'
@@ -204,7 +222,9 @@ export function locationXml(constraint: Constraint): string[] {
     : element('rsc_location', { id, rsc }, ruleXml(constraint));
 }
 
-/** Alternatives that hold for one node only are a rule within the rule. */
+/**
+ * Returns the XML lines of a location rule. Several alternatives that are restricted to one node become a nested rule.
+ */
 function ruleXml(constraint: AttributeRule): string[] {
   const { id, node } = constraint;
   const rule = `${id}-rule`;
@@ -238,7 +258,7 @@ function relationsXml({ colocations, orders }: Plan): string[] {
   ];
 }
 
-/** An alert as lines. */
+/** Returns the XML lines of an alert. */
 export function alertXml({ id, path, options, recipients }: Alert): string[] {
   return element('alert', { id, path }, [
     ...valuesXml('instance_attributes', id, options),
@@ -248,7 +268,7 @@ export function alertXml({ id, path, options, recipients }: Alert): string[] {
 
 type Values = Readonly<Record<string, string>>;
 
-/** Why it is there, and from where. */
+/** Returns an XML comment that gives the reason for an element and its source lines. */
 function why(origin: Origin): string {
   return commentXml(whyLine(origin));
 }
@@ -259,7 +279,10 @@ function element(name: string, values: Values, inside: readonly string[] = []): 
   return inside.length === 0 ? [`${head}/>`] : [`${head}>`, ...indent(inside), `</${name}>`];
 }
 
-/** A list of names and values of the element `owner`; nothing where there are none. */
+/**
+ * Returns the XML lines of a set of name-value pairs that belongs to the element `owner`. Returns no lines if the set
+ * is empty.
+ */
 function valuesXml(list: string, owner: string, values: Values): string[] {
   const id = `${owner}-${list}`;
   return listXml(list, pairsXml(id, values), { id });

@@ -3,37 +3,43 @@ import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import { placesInWords } from './report-fates.ts';
 
 /**
- * A word of an emitted command. A `VariableWord` is a value that the reader of a script may change:
- * the script holds it in a shell variable whose default is `value`.
+ * One argument of a generated command. It is either a literal string or a reference to a shell variable that the user
+ * may edit.
  */
 export type CommandWord = string | VariableWord;
 
 interface VariableWord {
-  /** Name of the shell variable. */
+  /** The name of the shell variable. */
   readonly variable: string;
-  /** Its default. */
+  /** The default value of the shell variable. */
   readonly value: string;
-  /** Literal text after it, in the same word: `=150` in `"$NODE2=150"`. */
+  /** Literal text that follows the variable in the same argument, such as `=150` in `"$NODE2=150"`. */
   readonly suffix: string;
-  /** Literal text before it, in the same word. */
+  /** Literal text that precedes the variable in the same argument. */
   readonly prefix?: string;
 }
 
-/** A command before it is flattened to the plan's argv. */
+/**
+ * A command whose arguments may still refer to shell variables. plan.json stores it with the variables replaced by
+ * their defaults.
+ */
 export interface ScriptCommand extends Omit<Command, 'argv'> {
   readonly words: readonly CommandWord[];
-  /** Of the first of those that stand together: what they are for. */
+  /** A comment for a block of related commands. Only the first command of the block has it. */
   readonly heading?: string;
 }
 
-/** The words as the program receives them while every variable has its default. */
+/** Returns the arguments of a command, with each shell variable replaced by its default value. */
 export function argvOf(words: readonly CommandWord[]): string[] {
   return words.map((word) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.value + word.suffix,
   );
 }
 
-/** A node's name with literal text around it, as a word that may hold an editable variable. */
+/**
+ * Builds a command argument from a node name and literal text around it. An assumed name becomes a reference to its
+ * shell variable.
+ */
 export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
 export function nodeWords(nodes: readonly PlanNode[]): NodeWord {
@@ -46,39 +52,39 @@ export function nodeWords(nodes: readonly PlanNode[]): NodeWord {
 }
 
 /**
- * Quotes a value for sh and bash: a text, or a variable of the script.
- *
- * @returns one shell word that expands to exactly the text, or to the variable's value with the literal text around it
- * @throws on a NUL character, which no argument of a program can hold
+ * Quotes a literal string or a variable reference for sh and bash.
+ * @returns one shell word that expands to exactly the string, or to the variable's value with its literal prefix and
+ * suffix
+ * @throws if the text contains a NUL character, which a program argument cannot hold
  */
 export function quoteWord(word: CommandWord): string {
   if (typeof word === 'string') return quoteText(word);
   const { variable, suffix } = word;
   if (!/^[A-Z][A-Z0-9_]*$/.test(variable)) throw new RangeError(`not a variable of the scripts: ${variable}`);
-  // Templates are held to ask for no field that is not there.
+  // The `in` test is needed because the template tests fail on any access to a missing field.
   const prefix = 'prefix' in word ? word.prefix : '';
   return `${prefix && quoteText(prefix)}"$${variable}"${suffix && quoteText(suffix)}`;
 }
 
-/** Whether ShellCheck would ask if an expansion or a quote in the words is meant as it stands. */
+/** True if an argument contains a literal `$`, backtick, backslash or apostrophe, which would make ShellCheck warn. */
 export function isLiteral(words: readonly CommandWord[]): boolean {
   const literalPart = (word: CommandWord) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.suffix;
   return words.some((word) => /[$`\\']/.test(literalPart(word)));
 }
 
-/** The reason with the places that it comes from, as one line of a comment. */
+/** Formats a reason and its source lines as one line for a comment. */
 export function whyLine({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
   return visibleLine(from.length > 0 ? `${why} (${placesInWords(from)})` : why);
 }
 
-/** How far a line of a command may go. */
+/** The maximum length of one line of a generated command. */
 const commandWidth = 112;
 
-/** The words of `pcs` commands that are easier to find at the beginning of a line. */
+/** When a long pcs command is wrapped, these keywords start a new line, which makes them easier to find. */
 const lineStarters = new Set<CommandWord>(['op', 'meta', 'totem']);
 
-/** A command's words on lines; only one that is too long for a line is broken at all. */
+/** Splits the arguments of a command into lines. A command that fits on one line is not split. */
 export function breakCommand(words: readonly CommandWord[]): CommandWord[][] {
   const widths = words.map((word) => quoteWord(word).length + 1);
   const isLong = widths.reduce((sum, width) => sum + width, 0) > commandWidth;

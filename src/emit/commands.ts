@@ -19,7 +19,10 @@ import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand 
 import { needsForce } from './forced-property.ts';
 import { followingWords } from './target-head.ts';
 
-/** What a rollback goes by: a priority, a comment or a timing more does not make the scripts strangers. */
+/**
+ * Computes the plan ID from only the things that a rollback depends on. Changing a priority, a comment or a timer keeps
+ * the ID.
+ */
 function planIdOf({ nodes, resources, instances, balancers }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
   return digest(
@@ -32,9 +35,12 @@ function planIdOf({ nodes, resources, instances, balancers }: PlanBody): string 
   );
 }
 
-/** Twelve hexadecimal digits that stand for a text. They tell one plan's scripts from another's, and protect nothing. */
+/**
+ * Hashes a text to twelve hexadecimal digits. The hash only distinguishes plans and is not cryptographically secure.
+ */
 function digest(text: string): string {
-  // Two multiplicative hashes in one pass (FNV-1a and its twin with another prime): 64 bits, of which 48 are shown.
+  // The loop computes two 32-bit hashes, FNV-1a and a variant with another multiplier. The result uses 48 of the 64
+  // bits.
   let first = 0x811c9dc5;
   let second = 0x01000193;
   for (let index = 0; index < text.length; index++) {
@@ -50,9 +56,9 @@ function hexadecimal(value: number): string {
 }
 
 /**
- * Lays out the plan's commands in a dialect of pcs, in the order in which they must run: what belongs to one group or one
- * agent stands together, with its reason as a heading. Those of the step `configure` change a file: the scripts put
- * `-f FILE` after `pcs`.
+ * Returns the plan's commands for a pcs dialect, in the order in which they must run. The commands for one group or
+ * agent form a block with a heading. The scripts run the commands of the `configure` step on a file, by inserting `-f
+ * FILE` after `pcs`.
  */
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = nodeWords(plan.nodes);
@@ -75,7 +81,7 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
       );
     }),
-    // The ids of levels are those that pcs makes.
+    // The commands do not set IDs for fencing levels, because the plan uses the IDs that pcs generates.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
       pcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
@@ -106,12 +112,18 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
   ];
 }
 
-/** Commands that stand together: the first has the heading, its own reason if no other is given. */
+/**
+ * Makes a block of related commands by giving the first one a heading. The default heading is the reason of that
+ * command.
+ */
 function section([first, ...rest]: readonly ScriptCommand[], heading = first?.why): ScriptCommand[] {
   return first ? [{ ...first, ...(heading !== undefined && { heading }) }, ...rest] : [];
 }
 
-/** Of each outermost resource, the location constraints that can be made once it is there: a rule needs the agent of its attribute. */
+/**
+ * Groups the location constraints by the top-level resource after which they are created. A rule comes after both its
+ * own resource and the resource that sets its attribute.
+ */
 function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = contentsOf(plan);
   const places = new Map(outermost.map(({ id }, index) => [id, index]));
@@ -122,7 +134,10 @@ function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]
   });
 }
 
-/** In one call where that is possible, since each takes half a second. */
+/**
+ * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
+ * takes half a second.
+ */
 function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
   return [properties.filter((one) => !needsForce(one)), properties.filter(needsForce)].flatMap(
     (some, forced) => {
@@ -135,16 +150,19 @@ function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
   );
 }
 
-/** Whether the command that creates a primitive clones it, too: with settings for the clone, newer versions would warn. */
+/**
+ * True if the command that creates a primitive can also clone it. A clone with meta attributes needs a separate
+ * command, because newer versions of pcs warn otherwise.
+ */
 function isClonedAtOnce(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
   return around.kind === 'clone' && !hasAny(around.meta) && !own;
 }
 
-/** What makes a group or a clone of primitives that are there. */
+/** Returns the commands that put existing primitives into a group or a clone. */
 function aroundCommands(resource: Resource): ScriptCommand[] {
   if (resource.kind === 'primitive') return [];
   const { id, kind, meta, origin } = resource;
-  // Without the word `meta`, newer versions warn.
+  // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.
   if (kind === 'clone')
     return [pcsCommand(['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
   return [
@@ -153,7 +171,7 @@ function aroundCommands(resource: Resource): ScriptCommand[] {
   ];
 }
 
-/** Completes a plan: its commands, and the id that its scripts share. */
+/** Completes a plan by adding its format version, its ID and its commands. */
 export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
   const commands = layOutCommands(body, pcs).map(({ step, words, why, from }) => ({
     step,
@@ -161,7 +179,7 @@ export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
     why,
     from,
   }));
-  // The format comes first: who reads plan.json by eye or by program has to know it before all else.
+  // The format is the first key of plan.json, because readers need it to interpret the rest.
   return { format: planFormat, planId: planIdOf(body), ...body, commands };
 }
 
@@ -185,14 +203,14 @@ function optional(keyword: string, values: Values): string[] {
 }
 
 /**
- * Every node needs the same number of links. 0: one has no known address, and all go by their names; pcs would give
- * Corosync what it was told of the others at `pcs host auth`, of another family perhaps.
+ * Returns the number of Corosync links, which is the smallest number of addresses that any node has. If it is 0, all
+ * nodes use their names. Otherwise pcs might mix a resolved name with an address of another IP family in one link.
  */
 export function corosyncLinks(nodes: readonly PlanNode[]): number {
   return Math.min(...nodes.map(({ addresses }) => addresses.length));
 }
 
-/** How pcs is told the addresses of a node's links. */
+/** Returns the `addr=` arguments that give pcs the link addresses of a node. */
 function linkWords({ addresses }: PlanNode, links: number): string[] {
   return addresses.slice(0, links).map((address) => `addr=${address}`);
 }
@@ -216,7 +234,7 @@ function clusterCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCo
     },
     {
       step: 'cluster',
-      // With --enable the nodes join it when they boot, as Keepalived started at boot.
+      // --enable starts the cluster at boot, just as Keepalived was started at boot.
       words: ['pcs', 'cluster', 'setup', name, ...members(links), ...transport, ...totem, '--enable'],
       why: timing.why,
       from: [...named.from, ...timing.from],
@@ -239,11 +257,14 @@ function createPrimitive(
   return pcsCommand(words, origin);
 }
 
-/** pcs has no words for parameters with a rule. The command comes before the primitive moves into a group. */
+/**
+ * Returns cibadmin commands for parameters that differ between nodes, because pcs has no syntax for them. They must run
+ * before the primitive is added to a group.
+ */
 function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[] {
   const { id, attributesOnNodes: own = [], origin } = primitive;
   return own.map(({ node, attributes }, index) => {
-    // The name is cut out again: the script may hold it in a variable.
+    // The XML is split around the node name, because the script may hold that name in a variable.
     const [before = '', after = ''] = nodeAttributesElement(id, index, attributes);
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
@@ -255,7 +276,7 @@ function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[
 function locationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
   const location = (resource: string, words: readonly CommandWord[], origin: Reason) =>
     pcsCommand(['constraint', 'location', resource, ...words], origin);
-  // All nodes of a resource on one line, which then reads like the priorities side by side.
+  // All preferences of a resource go into one command, so that the reader sees the priorities side by side.
   const preferences = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'prefers'),
     ({ resource }) => resource,
@@ -263,7 +284,8 @@ function locationCommands(constraints: readonly Constraint[], word: NodeWord, pc
   return constraints.flatMap((constraint): ScriptCommand[] => {
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids') return [location(resource, ['avoids', word(constraint.node)], origin)];
-    // What it is for cannot be read from its words.
+    // The rule for checks that have not reported yet gets its own comment, because its purpose is not obvious from the
+    // command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [{ ...location(resource, ruleWords(constraint, word, pcs), origin), ...heading }];
@@ -276,7 +298,10 @@ function locationCommands(constraints: readonly Constraint[], word: NodeWord, pc
   });
 }
 
-/** In words, one per argument, which 0.12 warns of; it would rather have one string, which 0.11 refuses. */
+/**
+ * Returns the pcs arguments of a location rule. pcs 0.11 needs one argument per word of the condition. pcs 0.12 warns
+ * about that form and prefers a single string.
+ */
 function ruleWords(rule: AttributeRule, word: NodeWord, pcs: PcsDialect): CommandWord[] {
   const head = ['rule', `id=${rule.id}-rule`, `constraint-id=${rule.id}`, ...assignments(scoreOption(rule))];
   const compared = ruleCondition(rule);

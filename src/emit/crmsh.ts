@@ -15,13 +15,16 @@ import { whyLine } from './command-words.ts';
 import { targetHead } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
-// Without two hyphens in a row: crmsh makes comments of XML of them.
+// These instructions avoid two hyphens in a row, because crmsh turns comments into XML comments.
 const how = [
   'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
   'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
 ];
 
-/** configure.crm: the configuration that the commands of the plan reach, for `crm configure load update`. */
+/**
+ * Renders configure.crm for `crm configure load update`. It contains the same configuration that the plan's pcs
+ * commands create.
+ */
 export function crmshConfiguration(plan: Plan): string {
   const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const settings = properties.map(({ name, value }) => `${name}=${quoteCrmsh(value)}`);
@@ -45,7 +48,7 @@ export function crmshConfiguration(plan: Plan): string {
       return explained(order, `order ${id} ${strength}: ${first}:${action} ${second}:${secondAction}${rest}`);
     }),
     ...(fencingLevels.length > 0 ? [topology(fencingLevels)] : []),
-    // In its own form the ids of recipients could not be said.
+    // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
     ...alerts.map((alert) => explained(alert, xmlStatement(alertXml(alert)))),
   ];
   const head = targetHead(plan, [...how, explainToken(plan)]).map(comment);
@@ -78,18 +81,18 @@ function location(constraint: Constraint): string {
   const { id, resource, kind, node } = constraint;
   const [score] = Object.values(scoreOption(constraint));
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
-  // crmsh has no words for alternatives on one node.
+  // crmsh has no syntax for several alternatives that are restricted to one node, so this rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
     return xmlStatement(locationXml(constraint));
   return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${ruleInWords(constraint)}`;
 }
 
-/** The form that crmsh itself shows for what it has no words for. */
+/** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */
 function xmlStatement(lines: readonly string[]): string {
   return `xml ${valuesAsWords(onOneLine(lines))}`;
 }
 
-/** One statement for the whole topology; the devices of a level stand with a comma between. */
+/** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */
 function topology(levels: readonly FencingLevel[]): string[] {
   const parts = [...groupedBy(levels, ({ node }) => node)].map(([node, own]) => {
     const tried = own.sort((a, b) => a.level - b.level).map(({ devices }) => devices.join(','));
@@ -101,7 +104,7 @@ function topology(levels: readonly FencingLevel[]): string[] {
   ];
 }
 
-/** A statement with each of its parts on a line of its own. */
+/** Formats a crmsh statement with each part on its own continuation line. */
 function statement(parts: readonly string[]): string[] {
   const lines = parts.filter((line) => line !== '');
   return lines.map(
@@ -114,27 +117,32 @@ function section(keyword: string, values: Readonly<Record<string, string>>): str
   return words.length > 0 ? [keyword, ...words].join(' ') : '';
 }
 
-/** crmsh keeps comments, as XML comments in the CIB; a backslash at the end would take the next line along. */
+/**
+ * Formats a crmsh comment. crmsh stores it as an XML comment, so double hyphens are removed. A trailing backslash is
+ * defused, because it would continue the line.
+ */
 function comment(text: string): string {
   return `# ${withoutHyphenPairs(text)}`.replace(/\\$/, '\\ .').trimEnd();
 }
 
 /**
- * Whether crmsh keeps the text. It reads a configuration line by line, and what it has read a second time, in quotes of
- * its own: a backslash before their end is lost. With characters beyond ASCII it reads XML in between, and loses what
- * stands behind a double quote (all measured with 4.4).
+ * True if crmsh stores the text unchanged. crmsh 4.4 parses a value twice and loses a backslash before a closing quote.
+ * If the text has non-ASCII characters, crmsh also parses it as XML and drops everything after a double quote.
  */
 export function isCrmshText(text: string): boolean {
   if (/^[ -~]*$/.test(text)) return !/\\$|\\"/.test(text);
   return /^[^"&<>\\\p{C}\p{Zl}\p{Zp}]*$/u.test(text);
 }
 
-/** Whether a word of crmsh can hold the text. Other characters than ASCII's become references of XML there. */
+/**
+ * True if the text can be written as an ordinary crmsh word. crmsh would turn non-ASCII characters into XML character
+ * references.
+ */
 function isCrmshWord(text: string): boolean {
   return isCrmshText(text) && /^[ -~]*$/.test(text);
 }
 
-/** A text as one word for crmsh, which splits lines as a shell does and expands nothing. */
+/** Quotes a text as one word for crmsh, which splits lines like a shell but does not expand anything. */
 function quoteCrmsh(text: string): string {
   if (!isCrmshWord(text)) throw new RangeError('a word for crmsh holds what crmsh does not keep');
   return quoteText(text);

@@ -1,7 +1,7 @@
 /**
- * A text as a double-quoted YAML scalar: every value that reaches a YAML file goes through here. What YAML 1.1 or 1.2
- * take for a line's end, or do not let stand in a file, is escaped, and a character beyond the first 65,536 by its own
- * number: readers do not put surrogates together.
+ * Quotes a text as a double-quoted YAML scalar. Every value that is written to a YAML file must go through this
+ * function. It escapes line breaks and characters that YAML 1.1 or 1.2 forbids. A character above U+FFFF gets a single
+ * escape, because YAML parsers do not combine surrogate pairs.
  */
 export function quoteYaml(text: string): string {
   return `"${text.replace(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`;
@@ -13,16 +13,18 @@ function escaped(character: string): string {
   return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;
 }
 
-/** The same for a file that Ansible reads: it would evaluate an expression of Jinja in the text. */
+/**
+ * Quotes a text for a YAML file that Ansible reads. A text that looks like a Jinja expression is marked `!unsafe`, so
+ * that Ansible does not evaluate it.
+ */
 export function quoteForAnsible(text: string): string {
   const quoted = quoteYaml(text);
   return /\{[{%#]/.test(text) ? `!unsafe ${quoted}` : quoted;
 }
 
 /**
- * Breaks a text at spaces into lines of at most `width` characters; a longer word has a line of its own.
- *
- * @param indent put before every line but the first
+ * Wraps a text at spaces into lines of at most `width` characters. A longer word gets its own line.
+ * @param indent the prefix of every line except the first
  * @returns at least one line
  */
 export function wrapText(text: string, width: number, indent = ''): string[] {

@@ -1,6 +1,6 @@
 import type { Property } from '../plan/plan.ts';
 
-/** pcs knows no milliseconds, and takes such a property only with --force. */
+/** True if pcs accepts the property only with --force, which is the case for a duration in milliseconds. */
 export function needsForce({ value }: Property): boolean {
   return /^\d+ms$/.test(value);
 }

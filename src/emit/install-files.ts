@@ -3,7 +3,7 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
 
-/** install-files.sh: installs the agents and other files of a plan on the node where it runs. */
+/** Renders install-files.sh, which installs the agents and other files of a plan on the node where it runs. */
 export function installFilesScript({ files, nodes, sources, planId }: Plan): string {
   const names = nodes.map(({ name }) => name);
   const differsByNode = files.some(({ node }) => node !== undefined);

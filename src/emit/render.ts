@@ -12,7 +12,7 @@ import plainRollback from '../../templates/plain/rollback.sh.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
 import { type CommandWord, quoteWord } from './command-words.ts';
 
-/** What the import of a template gives: Handlebars' runtime form, and the partials that it includes. */
+/** The result of importing a template: its precompiled Handlebars form, and the partials that it includes. */
 interface CompiledTemplate {
   readonly main: TemplateSpecification;
   readonly partials: Readonly<Record<string, CompiledTemplate>>;
@@ -43,10 +43,9 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
 };
 
 /**
- * Fills a template.
- *
- * @param view plain data; a field without a value is null, false or empty, never missing
- * @throws when the template asks for a field that the view lacks, or a helper refuses a value: a bug, not bad input
+ * Renders a template with the given data.
+ * @param view plain data, in which a field without a value is null, false or empty, but never missing
+ * @throws if the template reads a field that the view lacks, or if a helper rejects a value. Both are bugs in kp2pcm.
  */
 export function renderTemplate(name: TemplateName, view: object): string {
   const { main, partials } = templates[name];
@@ -65,7 +64,7 @@ function registerPartials(partials: (typeof migrate)['partials']): void {
   }
 }
 
-/** `{{sh word}}`: the value as one word of a shell command. */
+/** The template helper `{{sh word}}` quotes a value as one word of a shell command. */
 function sh(word: unknown): string {
   if (!isCommandWord(word)) throw new TypeError(`not a word for the shell: ${JSON.stringify(word)}`);
   return quoteWord(word);
@@ -77,7 +76,10 @@ function isCommandWord(value: unknown): value is CommandWord {
   return 'variable' in value && 'value' in value && 'suffix' in value;
 }
 
-/** `{{comment text}}`: the rest of a `#` line. A second line would be code. */
+/**
+ * The template helper `{{comment text}}` writes the rest of a `#` line. It rejects line breaks, because a second line
+ * would run as code.
+ */
 function comment(text: unknown): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
   if (typeof text !== 'string' || /[\u0000-\u0008\u000a-\u001f\u007f\u2028\u2029]/.test(text)) {
@@ -87,15 +89,19 @@ function comment(text: unknown): string {
 }
 
 /**
- * `{{md text}}`: a sentence of ours, on one line, also in a cell of a table. Text between two backticks becomes a code span,
- * in which nothing has a meaning; a bar would still end the cell. Names in the sentence may have backticks inside.
+ * The template helper `{{md text}}` escapes one of kp2pcm's own sentences as a single line of Markdown, which may be a
+ * table cell. Text between two backticks stays a code span, unless it contains a bar or the backticks are inside a
+ * word.
  */
 function md(text: unknown): string {
   const parts = oneLine(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
   return parts.map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part))).join('');
 }
 
-/** `{{literal text}}`: the same for names and commands of a configuration, whose backticks are shown as they are. */
+/**
+ * The template helper `{{literal text}}` escapes text from the configuration as a single line of Markdown. Its
+ * backticks are escaped too.
+ */
 export function literal(text: unknown): string {
   return escapeMarkdown(oneLine(text));
 }
@@ -108,16 +114,19 @@ function oneLine(text: unknown): string {
 function escapeMarkdown(text: string): string {
   return (
     text
-      // A pair of dollar signs is a formula on GitHub.
+      // Dollar signs are escaped too, because GitHub renders the text between two of them as a formula.
       .replace(/[\\`*{}[\]<>|~&#$]/g, '\\$&')
-      // Between letters and digits an underscore is never emphasis: names stay readable.
+      // An underscore between letters or digits never means emphasis, so it stays unescaped to keep names readable.
       .replace(/(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])/g, '\\_')
-      // A marker of a list only before a space: 192.0.2.1 is none.
+      // A leading list marker is escaped only if a space follows it, so that 192.0.2.1 stays unchanged.
       .replace(/^([-+=]|\d{1,9}[.)])(?=\s|$)/, (marker) => `${marker.slice(0, -1)}\\${marker.slice(-1)}`)
   );
 }
 
-/** `{{fenced text}}`: one line of a fenced block of Markdown, which a line that begins with a fence would end. */
+/**
+ * The template helper `{{fenced text}}` writes one line of a fenced Markdown block. It rejects text that would end the
+ * block.
+ */
 function fenced(text: unknown): string {
   if (typeof text !== 'string' || /\n|^\s*(?:```|~~~)/.test(text)) {
     throw new TypeError(`not one line for a fenced block: ${JSON.stringify(text)}`);
@@ -125,7 +134,10 @@ function fenced(text: unknown): string {
   return text;
 }
 
-/** `{{verbatim text "END"}}`: whole lines for a here-document with a quoted delimiter, which nothing expands. */
+/**
+ * The template helper `{{verbatim text "END"}}` writes whole lines into a here-document with a quoted delimiter, where
+ * the shell expands nothing.
+ */
 function verbatim(text: unknown, delimiter: unknown): string {
   if (typeof text !== 'string' || typeof delimiter !== 'string') throw new TypeError('not a text');
   if (text.includes('\0')) throw new RangeError('a here-document cannot hold a NUL character');

@@ -1,7 +1,9 @@
 import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
-/** What the agents that set a node attribute look at, by their parameters. */
+/**
+ * For each agent that sets a node attribute, a function that describes what the agent checks, based on its parameters.
+ */
 const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
   'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
     link === undefined ? `${command}${user === undefined ? '' : ` (as ${user})`}` : `link of ${link}`,
@@ -20,7 +22,10 @@ const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => 
   'ocf:pacemaker:ping': ({ host_list: hosts = '' }) => `ping of ${hosts}`,
 };
 
-/** The checks of a plan: the agents that set a node attribute, each with the location rules that use it. */
+/**
+ * Returns one table row for each health check of the plan. A health check is a resource that sets a node attribute, and
+ * its effects are the location rules that read that attribute.
+ */
 export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' | 'constraints'>) {
   const rules = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'rule' || constraint.kind === 'score-attribute'),
@@ -43,7 +48,8 @@ function timingInWords({ agent, operations, attributes }: Primitive): string {
   const monitor = operations.find(({ name }) => name === 'monitor');
   const consecutive = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  // The watcher reports each change of a link. In plans of earlier releases it reported files and processes too.
+  // The watcher process reports a link change immediately. In plans of earlier releases, it also watched files and
+  // processes.
   if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

@@ -3,7 +3,10 @@ import { pauseFactor, secondsInWords } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listOf } from './report-instances.ts';
 
-/** The fields of the report's section about downtime. A plan of an earlier release has figures for itself only. */
+/**
+ * Returns the data for the "Downtime" section of the report. The comparison table is empty for a plan that was written
+ * before 0.3.0.
+ */
 export function reportDowntime(plan: Plan) {
   const { tokenMs, failoverMs, fencing, downtime } = plan.cluster;
   const { primitives, migrating } = contentsOf(plan);
@@ -33,7 +36,10 @@ export function reportDowntime(plan: Plan) {
   };
 }
 
-/** Services that start before a VIP of their group, and databases whose promotion a VIP waits for. */
+/**
+ * Lists the resources that a VIP must wait for: services that start before it in its group, and databases that must be
+ * promoted first.
+ */
 function awaitedResources(plan: Plan): string[] {
   const { services } = contentsOf(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {

@@ -11,23 +11,26 @@ import {
   type Plan,
 } from '../plan/plan.ts';
 
-/** How many directives have which fate; fates without any are left out. */
+/** Counts the directives per outcome. Outcomes that do not occur are omitted. */
 export function countFates({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
   const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
 }
 
-/** `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
+/** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
 export function fatesInWords(plan: Pick<Plan, 'fates'>): string {
   const total = plan.fates.length;
   const parts = [...countFates(plan)].map(([kind, count]) => `${count} ${kind}`);
   return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 
-/** How many examples are listed; plan.json has all. */
+/** The maximum number of directives or source lines in one list. plan.json contains all of them. */
 const listedDirectives = 6;
 
-/** The directives of one fate, those with the same reason and workaround together, in the order of the plan; each path once. */
+/**
+ * Selects the directives that have the given outcome, and groups them by reason and workaround. Each directive path is
+ * listed once, in the order of the plan.
+ */
 export function groupFates(fates: readonly Fate[], kind: FateKind) {
   const own = fates.filter(({ fate }) => fate === kind);
   const groups = groupedBy(own, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
@@ -39,34 +42,43 @@ export function groupFates(fates: readonly Fate[], kind: FateKind) {
     }));
     return {
       reason,
-      /** Empty where nothing is lost. */
+      /** The workaround. It is empty if the outcome does not need one. */
       wayOut,
       directives: directives.slice(0, listedDirectives),
-      /** How many more there are than are listed. */
+      /** The number of further directives that were left out of the list. */
       moreCount: Math.max(0, directives.length - listedDirectives),
     };
   });
 }
 
-/** An include line without a file: Keepalived had one on the nodes, or went on without it. */
+/**
+ * True if the outcome belongs to an `include` line whose file kp2pcm could not read. The file may still exist on the
+ * nodes.
+ */
 export function isMissingInclude({ rule, fate, path }: Fate): boolean {
   return rule === 'reader' && fate === 'ignored' && path.startsWith('include');
 }
 
-/** Manual fates that no manual step covers: each directive is listed once. */
+/**
+ * Returns the directives with the outcome "manual" that no manual step covers, so that the report does not list a
+ * directive twice.
+ */
 export function manualFatesWithoutStep({ fates, manualSteps }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
   const told = new Set(manualSteps.flatMap(({ from }) => from.map(lineOf)));
   return fates.filter((fate) => fate.fate === 'manual' && !told.has(lineOf(fate)));
 }
 
-/** `lb1.conf:3, lb2.conf:4`, each place once. */
+/** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
 export function placesInWords(places: readonly Place[]): string {
   const named = [...new Set(places.map(lineOf))];
   const more = named.length - listedDirectives;
   return named.slice(0, listedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-/** Everything approximate in the plan, grouped by its reason, without what is already listed with its directives. */
+/**
+ * Returns the plan elements that only approximate Keepalived's behaviour, grouped by reason. An element is omitted if
+ * the report already lists its directives as approximate.
+ */
 export function reportApproximations(plan: Plan) {
   const told = new Set(plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [placeKey(fate)] : [])));
   const isTold = ({ from }: Origin) => from.length > 0 && from.every((place) => told.has(placeKey(place)));
@@ -96,7 +108,10 @@ function nameOf(constraint: Constraint): string {
   return `${constraint.resource} prefers ${constraint.node} with ${constraint.score}`;
 }
 
-/** `lb1.conf, lb2.conf`: a comment more in a file changes nothing in the report; plan.json has the lines. */
+/**
+ * Formats the file names of source locations, such as `lb1.conf, lb2.conf`. Line numbers are omitted, so that adding a
+ * comment to keepalived.conf does not change the report.
+ */
 export function filesInWords(places: readonly Place[]): string {
   return [...new Set(places.map(({ file }) => file))].join(', ');
 }

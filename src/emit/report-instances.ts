@@ -5,7 +5,10 @@ import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } fro
 import { visibleLine } from '../shell/quote-text.ts';
 import { usualNode, usualNodes, usualRanking } from '../verify/placement-model.ts';
 
-/** Each instance or sync group: where it runs, and with which addresses. */
+/**
+ * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
+ * VIPs.
+ */
 export function reportInstances(plan: Plan) {
   const { instances, followed = [] } = plan;
   const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
@@ -22,7 +25,10 @@ export function reportInstances(plan: Plan) {
   }));
 }
 
-/** `lb1 (priority 150), otherwise lb2 (100), and returns to lb1 when that is back`. */
+/**
+ * Describes where a group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails back when
+ * lb1 recovers`.
+ */
 function placementInWords(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
   const holders = usualNodes(plan, instance);
@@ -30,7 +36,7 @@ function placementInWords(plan: Plan, instance: PlanInstance): string {
   const spare = others.filter(({ node }) => !holders.includes(node));
   const never = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
   const either = names.length === 2 ? 'either node' : `one of ${listOf(holders)}`;
-  // The priorities alone would give another order.
+  // True if the weights of checks rank the nodes differently than the priorities alone would.
   const isByWeights = others.some(
     ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
   );
@@ -51,7 +57,10 @@ function priorityInWords(member: PlanInstanceNode | undefined): string {
   return `${member?.priority ?? 'unknown'}`;
 }
 
-/** Nodes with the same score differ only by the weights of checks, and then the group does move. */
+/**
+ * Describes whether a group fails back. If several nodes share the highest score, it moves only when a check changes a
+ * score.
+ */
 function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
   if (nodes.length < 2) return [];
   if (!preempts) return ['It does not fail back after a failover'];
@@ -62,7 +71,7 @@ function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly stri
   ];
 }
 
-/** What the id of the group does not say: `sync group of VI_1, VI_2; VRID 51, 52`. */
+/** Describes the Keepalived origin of a resource group, such as `sync group of VI_1, VI_2; VRID 51, 52`. */
 function nameInWords({ group, instances, syncGroup, virtualRouterIds }: PlanInstance): string {
   const name = syncGroup ?? instances.join(', ');
   return [
@@ -80,7 +89,7 @@ function interfacesInWords({ interfaces }: PlanAddress): string {
     .join(', ');
 }
 
-/** `Keepalived's priority + 1000`: what the scores of the drawing are. */
+/** Explains how the scores in the cluster drawing are calculated, such as `Keepalived's priority + 1000`. */
 export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
   const known = instances.flatMap(({ group, nodes }) =>
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
@@ -94,7 +103,10 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
   return `Keepalived's priority${groups.join(',')}`;
 }
 
-/** Addresses that get no placeholder while Keepalived starts again. */
+/**
+ * Lists the VIPs that are briefly down during a rollback, because no placeholder address keeps them up while Keepalived
+ * starts.
+ */
 export function silentAddresses(plan: Plan): string {
   const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
     byInterface ? address : [],
@@ -103,13 +115,13 @@ export function silentAddresses(plan: Plan): string {
 }
 
 /**
- * The usual name of a cluster's layout: how many nodes are active, how many are standby, and whether a group returns to a
- * repaired node.
+ * Returns a sentence that names the cluster layout (such as active/passive or N+1) and its active and passive nodes.
+ * Returns '' if the layout has no common name.
  */
 export function clusterShape(plan: Plan): string {
   const { nodes, instances } = plan;
   const holders = instances.map((instance) => usualNode(plan, instance));
-  // With equal scores the active node is not known.
+  // If two nodes have equal scores, the active node cannot be predicted.
   if (holders.includes(undefined) || instances.some((instance) => instance.nodes.length < 2)) return '';
   const able = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));
   const names = nodes.map(({ name }) => name);
@@ -130,7 +142,7 @@ export function clusterShape(plan: Plan): string {
   const when = `When a failed node recovers, its resource groups ${back}`;
   if (spare.length > 1)
     return `The new cluster is N+M: ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
-  // With both kinds of groups it is neither.
+  // A cluster in which only some groups fail back is neither N-to-1 nor N+1.
   const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
   return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
 }
@@ -140,16 +152,16 @@ export function listOf(names: readonly string[]): string {
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** Columns of a line, and of the text in a box. */
+/** The maximum width of the drawing, and of the text in one box, in characters. */
 const pageColumns = 100;
 const boxColumns = 34;
-/** More instances make the drawing too large: the list of instances has all. */
+/** The drawing shows at most this many instances, to stay readable. The report lists all of them further down. */
 const drawnInstances = 8;
 const drawnAddresses = 6;
 
 /**
- * The cluster as one box per node: the groups with their scores and the node where each is active, what runs on every
- * node, and the fencing devices.
+ * Draws the cluster in ASCII, with one box per node. A box shows the resource groups with their scores, the cloned
+ * services and the fence devices of that node.
  */
 export function drawCluster(plan: Plan): string[] {
   const { clones, services, fenceDevices } = contentsOf(plan);
@@ -179,7 +191,7 @@ export function drawCluster(plan: Plan): string[] {
   ];
 }
 
-/** What the signs mean that a drawing has, in the order of its lines. */
+/** Returns the legend of the cluster drawing: each symbol that the drawing uses, with its meaning. */
 export function signsIn(drawing: readonly string[]) {
   const meanings = {
     '*': 'the active node in normal operation',
@@ -192,7 +204,10 @@ export function signsIn(drawing: readonly string[]) {
   );
 }
 
-/** The active node shows the members of a group; the others have its name at the same height. */
+/**
+ * Returns the lines for one resource group in the box of one node. The active node shows the group's members. Other
+ * nodes get blank lines instead, so that the boxes line up.
+ */
 function instanceLines(instance: PlanInstance, node: string, plan: Plan): string[] {
   const inside = membersOf(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
@@ -202,7 +217,7 @@ function instanceLines(instance: PlanInstance, node: string, plan: Plan): string
   return [title && `  ${title}`, ...inside.map(() => '')];
 }
 
-/** Members in the order in which they start. */
+/** Returns one line for each VIP and service of a resource group, in start order. */
 function membersOf({ group, addresses }: PlanInstance, plan: Plan): string[] {
   const held = groupedBy(addresses, ({ resource }) => resource);
   const lines = primitivesIn(plan, group).flatMap(
@@ -218,14 +233,14 @@ function serviceInWords({ id, agent }: Primitive): string {
   return `${id} (${agent.split(':').at(-1)})`;
 }
 
-/** The nodes that a device fences. */
+/** Returns the names of the nodes that a fence device can fence. */
 function hostsOf({
   attributes: { pcmk_host_list: list = '', pcmk_host_map: map = '' },
 }: Primitive): string[] {
   return [...list.split(' '), ...map.split(';').map((entry) => entry.replace(/:.*/, ''))];
 }
 
-/** Boxes next to each other; each has its title, the text below it, and its lines. */
+/** Draws boxes side by side. Each box is a list of its title, the caption below it, and its content lines. */
 function drawRow(boxes: readonly (readonly string[])[], width: number): string[] {
   const across = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
   const edge = across(() => `+${'-'.repeat(width + 2)}+`);

@@ -2,7 +2,7 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../plan/plan.ts';
 
-/** When each runs. */
+/** For each notify event, the report's description of when the script runs. */
 const times: Readonly<Record<string, string>> = {
   master: 'MASTER: the node has taken over the VIPs',
   backup:
@@ -13,7 +13,10 @@ const times: Readonly<Record<string, string>> = {
   any: 'at every state change',
 };
 
-/** The notify scripts of a plan: of which instance or sync group, on which nodes if not on all, when, and how. */
+/**
+ * Returns one table row for each notify script: its instance or sync group, when it runs, and its command. The row
+ * names the nodes if the script does not run on all of them.
+ */
 export function reportNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   return contentsOf(plan).notifiers.flatMap(({ group, agent }) =>
@@ -27,13 +30,16 @@ export function reportNotifyScripts(plan: Plan) {
   );
 }
 
-/** A call of the first script that hears every state, as on the first node; empty without one. */
+/**
+ * Returns an example command line for the first generic `notify` script, which runs at every state change. Returns ''
+ * if the plan has no such script.
+ */
 export function exampleCall(plan: Plan): string {
   for (const { agent } of contentsOf(plan).notifiers) {
     const words = (parameter: string) => quotedWordsOn(agent.attributes[parameter], plan.nodes[0]?.name);
     if (words('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
-    // Sync groups have no priority: their scripts hear 0.
+    // A sync group has no priority, so its scripts get 0 as the priority argument.
     const priority = type === 'GROUP' ? ['0'] : words('priority');
     return [...words('notify'), type, ...words('name'), 'MASTER', ...priority].join(' ');
   }
@@ -44,8 +50,9 @@ export function exampleCall(plan: Plan): string {
 const releasingEvents = ['backup', 'fault', 'stop'];
 
 /**
- * Nodes that undo notify_master in some states but not in all, or not at all although another node does. A service would keep
- * running in the other states. Nodes that lack the same scripts share an entry.
+ * Finds nodes that lack notify_backup, notify_fault or notify_stop although notify_master apparently needs to be
+ * undone. A service would keep running in the states that have no script. Nodes that lack the same scripts share one
+ * entry.
  */
 export function reportUnstopped(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
@@ -72,12 +79,15 @@ export function reportUnstopped(plan: Plan) {
   });
 }
 
-/** Whether a fate is that of a notify script. */
+/** True if the outcome belongs to a notify script directive. */
 export function isOfNotifyScript({ path }: Pick<Fate, 'path'>): boolean {
   return /\/notify(?:_(?:master|backup|fault|stop|deleted))?$/.test(path);
 }
 
-/** `/etc/up.sh 'two words' INSTANCE VI_1 STATE PRIORITY (as root)`: with the arguments that the agent adds. */
+/**
+ * Formats the command of a notify script, including the arguments that the agent appends. Example: `/etc/up.sh 'two
+ * words' INSTANCE VI_1 STATE PRIORITY (as root)`.
+ */
 function commandInWords(event: string, node: string, { attributes }: Primitive): string {
   const parameter = parameterOf(event);
   const command = quotedWordsOn(attributes[parameter], node);
@@ -92,24 +102,32 @@ function commandInWords(event: string, node: string, { attributes }: Primitive):
 
 const parameterOf = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
-/** The notify scripts of an agent on a node. */
+/** Returns the command that a notify resource runs on the given node for each event. */
 export function commandsOn(node: string, agent: Primitive) {
   return Object.keys(times).map((event) => ({ id: agent.id, event, argv: argvOn(node, event, agent) }));
 }
 
-/** The words of a notify script; recognised commands have only simple quotes. */
+/**
+ * Returns the unquoted arguments of a notify script on a node. Only single quotes are handled, which is enough for the
+ * commands that kp2pcm recognises.
+ */
 function argvOn(node: string, event: string, { attributes }: Primitive): string[] {
   const words = (attributes[parameterOf(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
   const plain = [...words].map(([, quoted, word = '']) => quoted ?? word);
   return wordsOn(plain, node);
 }
 
-/** The words of a parameter on a node, quoted for sh as they are there. */
+/**
+ * Splits an agent parameter into words and returns the words that apply to a node. The words keep their shell quotes.
+ */
 function quotedWordsOn(text = '', node = ''): string[] {
   return wordsOn(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
-/** The first node's words come first, then after each @NODE those of a node with different ones; a word's own @ is doubled. */
+/**
+ * Selects the words that apply to a node from a per-node parameter. The default words come first. A word `@NODE` starts
+ * the words for that node, and a literal leading `@` is written as `@@`.
+ */
 function wordsOn(words: readonly string[], node: string): string[] {
   const own = words.slice(words.indexOf(`@${node}`) + 1);
   const next = own.findIndex((word) => /^@(?!@)/.test(word));

@@ -1,8 +1,8 @@
 import type { ClusterSettings } from '../plan/plan.ts';
 
 /**
- * What a quorum policy means when the nodes lose contact, and when a node starts alone. Facts: Corosync's votequorum(5),
- * Pacemaker's options.
+ * Explains what the quorum policy does in a network partition and when a single node starts. The sources are
+ * votequorum(5) and Pacemaker's documentation of no-quorum-policy.
  */
 export function explainQuorum(
   cluster: Pick<ClusterSettings, 'quorumPolicy' | 'fencing' | 'unlinkedInterfaces'>,
@@ -19,7 +19,7 @@ export function explainQuorum(
   return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
 }
 
-/** @param comparison ends a sentence about a partition that Keepalived would have had too */
+/** @param comparison text that is appended to a sentence if Keepalived behaved the same way in a partition */
 function explainPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
@@ -51,7 +51,10 @@ function explainPolicy(
   };
 }
 
-/** What somebody has to accept: an outage that Keepalived did not have. Empty where a single node still runs the addresses. */
+/**
+ * Returns the warning that all VIPs are down when most nodes are down, which Keepalived did not require. Returns '' if
+ * a single node can still hold the VIPs.
+ */
 export function minorityInWords(
   { quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>,
   nodeCount: number,

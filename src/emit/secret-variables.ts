@@ -1,7 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import type { CommandWord } from './command-words.ts';
 
-/** The secrets of a plan, each with the shell variable that a script reads it into. */
+/** Lists the secrets of a plan, each with the shell variable into which a script reads it. */
 export function listSecretVariables({ secrets }: Plan) {
   return secrets.map((secret, index) => ({
     ...secret,
@@ -10,7 +10,7 @@ export function listSecretVariables({ secrets }: Plan) {
   }));
 }
 
-/** Replaces the placeholder of each secret by its variable. */
+/** Replaces each secret placeholder in the arguments of a command with a reference to the secret's shell variable. */
 export function insertSecretVariables(plan: Plan, words: readonly CommandWord[]): CommandWord[] {
   const secrets = listSecretVariables(plan);
   return words.map((word) => {

@@ -4,8 +4,9 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 
 /**
- * What lets a group follow a resource, as words of pcs, which has a name for the role since 0.10.10. The addresses stay until the
- * demotion is done: a standby has to receive all before it is promoted (pgsqlms refuses otherwise).
+ * Returns the pcs arguments for the constraints that make a group follow a promotable resource. The role name Promoted
+ * needs pcs 0.10.10. The VIPs stay up until the demotion has finished, because pgsqlms promotes a standby only after it
+ * has received all data.
  */
 export function followingWords({ id, group, resource }: Followed, plan: PlanBody): string[][] {
   const order = (name: string, first: readonly string[], second: readonly string[]) => {
@@ -16,7 +17,7 @@ export function followingWords({ id, group, resource }: Followed, plan: PlanBody
   return [
     ['constraint', 'colocation', 'add', group, 'with', 'Promoted', resource, 'score=INFINITY', `id=${id}`],
     order('order', ['promote', resource], ['start', group]),
-    // DRBD cannot be demoted while its disk is mounted.
+    // A group that mounts a disk stops before the demotion, because DRBD cannot be demoted while its disk is mounted.
     mountsDisk(group, plan) ? order('order-back', stop, demote) : order('order-back', demote, stop),
   ];
 }
@@ -34,7 +35,7 @@ const width = 100;
 const fencingLine =
   'FENCING IS OFF: no fence device is configured, because Keepalived had none. A node that stops responding is considered failed. A VIP that cannot be stopped is not moved to another node.';
 
-/** What a file that describes the cluster without changing it says of itself, as lines of a comment. */
+/** Returns the lines of the header comment for the output of `--emit pcs`, `cib`, `crmsh` and `ansible`. */
 export function targetHead(
   plan: Plan,
   how: readonly string[],

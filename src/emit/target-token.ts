@@ -1,7 +1,9 @@
 import { secondsInWords } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 
-/** Corosync's timers are not part of the CIB, so a file that holds only the CIB must name them. */
+/**
+ * Returns instructions for setting Corosync's timers. They are not part of the CIB, so loading a CIB does not set them.
+ */
 export function explainToken({ cluster: { tokenMs, failoverMs } }: Plan): string {
   const timers = `token=${tokenMs} token_coefficient=0`;
   return `COROSYNC: the failover time of ${secondsInWords(failoverMs)} in MIGRATION.md needs ${timers}, which this file does not set. Write both into the totem section of corosync.conf on every node, or run: pcs cluster config update totem ${timers}`;

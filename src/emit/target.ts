@@ -23,13 +23,16 @@ const how = [
   'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
 
-/** configure.sh: the plan's own commands of pcs, and nothing else. Secrets are read from where they are. */
+/**
+ * Renders configure.sh, which contains only the pcs commands that configure the resources. It reads secrets from their
+ * files or variables.
+ */
 function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   const commands = layOutCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // Secrets need no instruction here.
+    // The header needs no instructions about secrets, because this script reads them itself.
     head: targetHead(
       { ...plan, secrets: [] },
       [...how, explainToken(plan)],
@@ -51,12 +54,14 @@ const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => str
 };
 
 /**
- * The plan in another form than its scripts, for people and programs that have a cluster already. `pcs` is the syntax of commands. The text is absent if the form cannot hold a value of the plan
- * unchanged; what Ansible's role is given ends as XML too.
+ * Renders the plan in a format for an existing cluster, such as cib.xml or Ansible variables. The result has no text if
+ * the format cannot represent a parameter value unchanged. Ansible values must be valid in XML, because the role writes
+ * them into the CIB.
+ * @param pcs the pcs dialect for the commands
  */
 export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Reported<string | undefined> {
   const write = writers[name];
-  // It holds no parameters of resources.
+  // install-files.sh contains no resource parameters, so there are no values to check.
   if (name === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   const holds = name === 'configure.crm' ? isCrmshText : isXmlText;
   const { primitives } = contentsOf(plan);
@@ -77,7 +82,7 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
   return { value: refused.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...refused, ...lost] };
 }
 
-/** The role has one set of parameters for a resource. */
+/** Warns if a resource has parameters that differ between nodes, because the Ansible role cannot set them. */
 function nodeAttributesLost({ id, agent, attributesOnNodes: [first] = [], origin }: Primitive): Diagnostic[] {
   if (!first) return [];
   const isAddress = agent === 'ocf:heartbeat:IPaddr2';

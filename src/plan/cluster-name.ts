@@ -1,9 +1,12 @@
 import { compareText } from '../../grammar/source/diagnostic.ts';
 
-/** `pcs cluster setup` refuses longer names. */
+/** The maximum length of a cluster name. `pcs cluster setup` rejects longer names. */
 const longestName = 32;
 
-/** `lb1-lb2`: the host names without their domain, sorted. An IP address stays whole. If that is too long, `lb1-cluster`. */
+/**
+ * Builds the default cluster name from the sorted host names without their domains, such as `lb1-lb2`. An IP address is
+ * kept whole, with hyphens for dots. If the result is too long, the name is `FIRST-HOST-cluster`.
+ */
 export function nameAfterNodes(nodes: readonly { readonly name: string }[]): string {
   const hosts = nodes
     .map(({ name }) => (/^[\d.]+$/.test(name) ? name.replaceAll('.', '-') : name.replace(/\..*/, '')))
@@ -15,7 +18,10 @@ export function nameAfterNodes(nodes: readonly { readonly name: string }[]): str
     : `${hosts[0]?.slice(0, longestName - suffix.length)}${suffix}`;
 }
 
-/** The rule of `pcs cluster setup`, which refuses other names without --force (measured with 0.11.5) and treats a leading hyphen as an option. */
+/**
+ * True if `pcs cluster setup` accepts the name without --force (tested with pcs 0.11.5). pcs would read a leading
+ * hyphen as an option.
+ */
 export function isClusterName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9_-]*$/.test(name) && name.length <= longestName;
 }

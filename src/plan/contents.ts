@@ -4,24 +4,26 @@ import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan
 
 const known = new WeakMap<PlanBody, ReturnType<typeof findContents>>();
 
-/** What a plan contains, for the modules that write it as text: computed once for each plan. */
+/** Returns lookup tables and filtered lists of a plan's resources. The result is cached for each plan. */
 export function contentsOf(plan: PlanBody): ReturnType<typeof findContents> {
   const contents = known.get(plan) ?? findContents(plan);
   known.set(plan, contents);
   return contents;
 }
 
-/** Plans of releases before 0.3.0 name no profile. */
+/** Returns the agent profile of a plan. A plan written before 0.3.0 has no profile and counts as `fast`. */
 export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
   return agents === 'standard' ? 'standard' : 'fast';
 }
 
-/** What runs for clients; all else runs for the cluster. */
+/** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */
 export function servicesOf(plan: PlanBody): readonly Primitive[] {
   return contentsOf(plan).services;
 }
 
-/** What is in a group or a clone, in the order in which it starts; of a primitive, itself. */
+/**
+ * Returns the primitives of a group or clone in start order. For the ID of a primitive, returns just that primitive.
+ */
 export function primitivesIn(plan: PlanBody, id: string): Primitive[] {
   const { byId, primitive } = contentsOf(plan);
   const resource = byId.get(id);
@@ -45,38 +47,43 @@ function findContents({ resources, instances, constraints }: PlanBody) {
     groups,
     clones,
     byId,
-    /** By its id; nothing for another kind of resource. */
+    /** Returns the primitive with the given ID, or undefined if the ID belongs to a group or clone. */
     primitive,
-    /** Resources that are not inside another one. */
+    /** The resources that are not part of a group or clone. */
     outermost: resources.filter(({ id }) => !inside.has(id)),
     services: primitives.filter(({ origin }) => /^(?:managed-|notified-)?service$/.test(origin.rule)),
     fenceDevices: primitives.filter(({ agent }) => agent.startsWith('stonith:')),
-    /** Whether a directory is mounted only where its group runs; those of a clone are mounted on several nodes. */
+    /**
+     * True if a resource group mounts a file system. Cloned file systems do not count, because they are mounted on
+     * several nodes.
+     */
     hasMounts: primitives.some(
       ({ id, agent, attributes }) =>
         agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && moving.has(id),
     ),
-    /** Groups that tell when they start and stop, each with the agent that they tell, which has the notify scripts. */
+    /**
+     * The groups that have notify scripts, each with the resource that runs the scripts when the group starts or stops.
+     */
     notifiers: groups.flatMap(({ id: group, members }) =>
       members.map(primitive).flatMap((member) => {
         const agent = member?.agent === 'ocf:kp2pcm:notify' && primitive(member.attributes['tell']);
         return agent ? [{ group, agent }] : [];
       }),
     ),
-    /** The resources that are on the new node before they leave the old one. */
+    /** The IDs of the resources with allow-migrate, which start on the new node before they stop on the old one. */
     migrating: new Set(resources.filter(({ meta }) => meta['allow-migrate'] === 'true').map(({ id }) => id)),
     addresses: instances.flatMap(({ addresses }) => addresses),
-    /** Location constraints by their resource. */
+    /** The location constraints, grouped by resource ID. */
     locations: groupedBy(constraints, ({ resource }) => resource),
-    /** Agents by the node attribute that they set. */
+    /** The primitives, grouped by the name of the node attribute that they set. */
     setting: groupedBy(primitives, ({ attributes }) => attributes['name']),
   };
 }
 
 /**
- * The parameters of a resource. In the plan and in every generated file, a placeholder replaces each secret.
- * The script writes the secret into the configuration at the last moment, in a file: on a command line every user of the
- * machine could read it.
+ * Converts the parameters from kp2pcm.yaml into resource attributes, and replaces each secret with a placeholder.
+ * migrate.sh inserts the secrets through a file at run time, because every user of the machine could read a command
+ * line.
  */
 export function attributesOf(
   resource: string,
@@ -94,19 +101,22 @@ export function attributesOf(
 }
 
 /**
- * How the addresses of a group are run. `migrating`: all share one resource, which is on the new node before it leaves the old
- * one. Up to 0.2.0 they were stopped and then started: each had a resource of its own (`single`), of the distribution's
- * agent where that suffices, or all shared one (`list`).
+ * The ways in which the VIPs of a group become resources.
+ * - `migrating`: all VIPs share one resource, which starts on the new node before it stops on the old one.
+ * - `single`: each VIP has its own resource, which uses the distribution's agent if possible.
+ * - `list`: all VIPs share one resource, which stops on the old node before it starts on the new one.
  */
 export const addressForms = ['migrating', 'single', 'list'] as const;
 export type AddressForm = (typeof addressForms)[number];
 
-/** Only an agent of kp2pcm can hold several VIPs in one resource. */
+/** True if the address form needs the fast profile. Only a kp2pcm agent can manage several VIPs in one resource. */
 export function needsFastProfile(form: AddressForm): boolean {
   return form !== 'single';
 }
 
-/** The agent of addresses that migrate, and of what a group starts in their way. */
+/**
+ * The agent for VIPs that move without downtime. It also runs the helper resources that start together with such VIPs.
+ */
 export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
 
@@ -117,14 +127,14 @@ const forms: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // Of a group that moves routes alone.
+  // A group that has routes but no VIP is recognised by its route agent.
   'ocf:heartbeat:Route': 'single',
 };
 
-/** The agents of kp2pcm whose metadata name the actions of a migration. */
+/** Matches the kp2pcm agents that support the actions migrate_to and migrate_from. */
 export const ableToMigrate = /^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses|vmac|ip-route|route|rule)$/;
 
-/** By group, of those whose agents show it. */
+/** Maps each resource group to its address form. A group is omitted if its agents do not reveal the form. */
 export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;
   if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));

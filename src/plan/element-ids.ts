@@ -1,21 +1,28 @@
 import type { Constraint, Resource } from './plan.ts';
 
 /**
- * Makes the ids of the plan's elements: readable, stable, valid in XML, and unique.
- * A second element of one name gets a number by order of appearance.
+ * Generates readable, stable and unique IDs for the elements of a plan. Every ID is valid in XML. If a name is
+ * requested again, the ID gets a numeric suffix.
  */
 export class ElementIds {
   private readonly taken = new Set<string>();
-  /** Numbers below these are taken: thousands of names may give the same id. */
+  /**
+   * The next numeric suffix to try for each base ID. It avoids a slow search when thousands of names map to the same
+   * ID.
+   */
   private readonly next = new Map<string, number>();
   private readonly nextAttribute = new Map<string, number>();
 
-  /** An id close to `wanted`. XML ids start with a letter or `_` and hold letters, digits, `-`, `_` and `.`. */
+  /**
+   * Reserves and returns an unused ID that resembles `wanted`. An XML ID starts with a letter or `_`, and contains only
+   * letters, digits, `-`, `_` and `.`.
+   */
   take(wanted: string): string {
     const base = cleanId(wanted);
     for (let number = this.next.get(base) ?? 1; ; number++) {
       const id = number === 1 ? base : `${base}-${number}`;
-      // pcs names a clone after its primitive; ids that differ only in case are easily confused.
+      // IDs that differ only in case count as equal, because they are easily confused. `ID-clone` is reserved too,
+      // because pcs uses it for a clone.
       if (this.taken.has(id.toLowerCase())) continue;
       this.next.set(base, number + 1);
       this.taken.add(id.toLowerCase());
@@ -24,7 +31,10 @@ export class ElementIds {
     }
   }
 
-  /** The attribute for a name; unique even if two names differ only in characters that an attribute cannot have. */
+  /**
+   * Reserves and returns a node attribute name. It is unique even if two names differ only in characters that an
+   * attribute name cannot contain.
+   */
   attribute(prefix: string, name: string): string {
     const base = attributeName(prefix, name);
     for (let number = this.nextAttribute.get(base) ?? 1; ; number++) {
@@ -38,11 +48,11 @@ export class ElementIds {
 
 function cleanId(wanted: string): string {
   const clean = wanted.replace(/[^A-Za-z0-9_.-]+/g, '-').replace(/^-+|-+$/g, '');
-  // pcs makes ids of constraints that begin with `location-`.
+  // The prefix `location-` is avoided, because pcs uses it for the IDs that it generates for constraints.
   return /^(?!location-)[A-Za-z_]/i.test(clean) ? clean : `id-${clean}`.replace(/-$/, '');
 }
 
-/** Prefixes of the attributes of tracked objects, by their kind. */
+/** The prefix of the node attribute for each kind of tracked object. */
 export const attributePrefixes = {
   script: 'kp_check',
   interface: 'kp_interface',
@@ -51,14 +61,14 @@ export const attributePrefixes = {
   bfd: 'kp_bfd',
 } as const;
 
-/** A node attribute's name: letters, digits and `_` need no quoting in any dialect of pcs. */
+/** Builds a node attribute name from letters, digits and `_` only, so that no version of pcs needs it quoted. */
 export function attributeName(prefix: string, name: string): string {
   return `${prefix}_${name.replace(/[^A-Za-z0-9_]+/g, '_')}`;
 }
 
 /**
- * Attribute rules have ids made from those of their group and their check: `VI_1-interface-eth0`. An instance may have the same
- * name; then the rule's id gets a number. pcs derives all other constraint ids by itself.
+ * Appends a number to the ID of a location rule if a resource or another rule already uses that ID. A rule ID such as
+ * `VI_1-interface-eth0` could also be the name of an instance. pcs generates the IDs of the other location constraints.
  */
 export function distinctRuleIds(
   constraints: readonly Constraint[],
@@ -76,13 +86,12 @@ export function distinctRuleIds(
 }
 
 /**
- * The id that pcs gives the constraint of `pcs constraint location RESOURCE prefers NODE=SCORE`, the same in every
- * version from 0.10 to 0.12. `avoids NODE` has the score `-INFINITY`.
- *
- * pcs replaces a constraint whose id it derives again: two pairs of resource and node must not share one
- * (`a-b` on `c`, `a` on `b-c`).
+ * Returns the ID that pcs 0.10 to 0.12 generates for `pcs constraint location RESOURCE prefers NODE=SCORE`. For `avoids
+ * NODE`, the score is `-INFINITY`.
+ * pcs overwrites an existing constraint with the same ID, so callers must avoid collisions such as `a-b` on `c` and `a`
+ * on `b-c`.
  */
 export function locationId(resource: string, node: string, score: number | string): string {
-  // As pcs does it: characters that an XML id cannot have are left out.
+  // pcs drops the characters that an XML ID cannot contain, so this function does the same.
   return `location-${resource}-${node}-${score}`.replace(/[^A-Za-z0-9_.-]/g, '');
 }

@@ -2,7 +2,10 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { type FailoverFault, placeOf } from './plan.ts';
 
-/** Messages in their order, of which one about today's failover is said once: its further places are notes, unless each has a suggestion. */
+/**
+ * Merges identical messages about problems of the existing failover into the first one, and adds the other locations to
+ * it as notes. Messages with different suggested fixes stay separate. The order is kept.
+ */
 export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const alike = groupedBy(
     diagnostics.filter(({ isOfToday }) => isOfToday),
@@ -16,17 +19,20 @@ export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   });
 }
 
-/** Two masters are worse than a node that can never take over, and that is worse than a check that moves nothing. */
+/**
+ * Ranks a problem by severity: split brain (0), a node that can never take over (1), then the rest, such as an
+ * ineffective check (2).
+ */
 const rankOf = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
-/** What the messages say about today's failover, the worst first. */
+/** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
 export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFault[] {
   const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
   return faultsOnce(found)
     .sort((one, other) => rankOf(one) - rankOf(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      // The report makes a statement of the summary.
+      // The report prints the summary as a statement, so a trailing question is reworded.
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
       detail,
       ...(help !== undefined && { help }),

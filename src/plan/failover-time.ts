@@ -1,7 +1,8 @@
 /**
- * The timers of Corosync's links. Its own follow the token, and take a node that pauses for one whose links have failed, so
- * that it has to be let in again. An only link need not be given up before the node is; with several, a dead one has to
- * be noticed well before. libknet looks every 200 ms.
+ * Returns the knet timers for each Corosync link. With Corosync's defaults, a node that freezes briefly loses its links
+ * and has to rejoin the cluster. A single link therefore gets a timeout longer than the token timeout. With several
+ * links, the timeout is shorter, so that traffic switches to another link before the token expires. libknet checks its
+ * timers every 200 ms.
  */
 export function linkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
@@ -9,17 +10,21 @@ export function linkTimers(tokenMs: number, linkCount: number): Readonly<Record<
 }
 
 /**
- * Measured with token_coefficient 0 and transition-delay: the address is up on another node 2.2 × token (token and consensus)
- * plus 0.1 to 0.3 s after a node failed. A node that pauses for less than 2 × token keeps it.
+ * After a node fails, its VIP is up on another node after 2.2 × token (the token and consensus timeouts) plus 0.1 to
+ * 0.3 s. A node that freezes for less than 2 × token keeps its VIP. Both were measured with token_coefficient=0 and
+ * transition-delay.
  */
 export const tokenFactor = 2.2;
 export const restMs = 250;
 export const pauseFactor = 2;
 
-/** Without transition-delay, Pacemaker's controller waits this long in about half of the failovers. */
+/** Without the property transition-delay, Pacemaker's controller waits this long in about half of all failovers. */
 export const schedulerPauseMs = 1000;
 
-/** `3.6 s`; a failover time is not known more exactly. */
+/**
+ * Formats milliseconds as seconds with one decimal, such as `3.6 s`. Failover times are not known more precisely than
+ * that.
+ */
 export function secondsInWords(milliseconds: number): string {
   return `${Math.round(milliseconds / 100) / 10} s`;
 }

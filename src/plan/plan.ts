@@ -1,25 +1,25 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 
-/** A place in the input, as in the plan's JSON. */
+/** A location in an input file, as plan.json stores it. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
 
-/** `lb1.conf:3` */
+/** Formats a location as `file:line`, such as `lb1.conf:3`. */
 export function lineOf({ file, line }: Place): string {
   return `${file}:${line}`;
 }
 
-/** A span without its end. */
+/** Copies only the file, line and column of a location, which drops the end position of a span. */
 export function placeOf({ file, line, column }: Place): Place {
   return { file, line, column };
 }
 
-/** Where an element of the plan comes from and how well it matches. */
+/** Records which configuration lines a plan element comes from, and how closely it matches Keepalived's behaviour. */
 export interface Origin {
-  /** Its name, as in docs/rules.md. */
+  /** The name of the mapping rule that created the element, as listed in docs/rules.md. */
   readonly rule: string;
   readonly fidelity: 'exact' | 'equivalent' | 'approximate';
-  /** The reason for the element, in one line. */
+  /** A one-line explanation of why the element exists. */
   readonly why: string;
   readonly from: readonly Place[];
 }
@@ -34,20 +34,22 @@ interface LocationElement extends PlanElement {
 }
 
 interface RuleElement extends LocationElement {
-  /** Only on this node; everywhere if absent. */
+  /** The only node to which the rule applies. If it is absent, the rule applies to all nodes. */
   readonly node?: string;
 }
 
 export interface Operation {
   /** `monitor`, `start`, `stop`, or another action of the agent. */
   readonly name: string;
-  /** Name and value as for pcs, e.g. interval=10s. */
+  /** The options of the operation as pcs takes them, such as interval=10s. */
   readonly options: Readonly<Record<string, string>>;
 }
 
 export interface Primitive extends PlanElement {
   readonly kind: 'primitive';
-  /** `ocf:heartbeat:IPaddr2`, `systemd:haproxy`; a fencing device is `stonith:fence_ipmilan`. */
+  /**
+   * The resource agent, such as `ocf:heartbeat:IPaddr2` or `systemd:haproxy`. A fence device has the class `stonith`.
+   */
   readonly agent: string;
   readonly attributes: Readonly<Record<string, string>>;
   /** Parameters that apply on one node only. */
@@ -61,14 +63,14 @@ export interface Primitive extends PlanElement {
 
 export interface Group extends PlanElement {
   readonly kind: 'group';
-  /** Ids of primitives, in starting order. */
+  /** The IDs of the group's primitives, in start order. */
   readonly members: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
 }
 
 export interface Clone extends PlanElement {
   readonly kind: 'clone';
-  /** pcs names it after the primitive: `ID-clone`. */
+  /** The ID of the clone. pcs derives it from the ID of the primitive by appending `-clone`. */
   readonly id: string;
   readonly of: string;
   readonly meta: Readonly<Record<string, string>>;
@@ -76,20 +78,23 @@ export interface Clone extends PlanElement {
 
 export type Resource = Primitive | Group | Clone;
 
-/** `resource prefers node=score`. The id is the one that pcs derives. */
+/** A location constraint of the form `RESOURCE prefers NODE=SCORE`. Its ID is the one that pcs generates. */
 export interface LocationPreference extends LocationElement {
   readonly kind: 'prefers';
   readonly node: string;
   readonly score: number;
 }
 
-/** `resource avoids node`: never there. */
+/** A location constraint of the form `RESOURCE avoids NODE`, which bans the resource from that node. */
 export interface LocationBan extends LocationElement {
   readonly kind: 'avoids';
   readonly node: string;
 }
 
-/** A score for nodes on which the comparison with the attribute is true; for an unset attribute only `ne` is. */
+/**
+ * A location rule that adds a score on nodes where a node attribute satisfies a comparison. An unset attribute
+ * satisfies only `ne`.
+ */
 export interface LocationRule extends RuleElement {
   readonly kind: 'rule';
   readonly score: number | '-INFINITY';
@@ -98,27 +103,33 @@ export interface LocationRule extends RuleElement {
   readonly value: string;
 }
 
-/** The attribute's own value is the score, a number or -INFINITY, on nodes that have the attribute. */
+/**
+ * A location rule that uses the value of a node attribute (a number or -INFINITY) as the score, on nodes where the
+ * attribute is set.
+ */
 export interface LocationScore extends RuleElement {
   readonly kind: 'score-attribute';
   readonly attribute: string;
 }
 
-/** A score for nodes on which one of these attributes is not set: an agent there has not reported yet. */
+/**
+ * A location rule that adds a score on nodes where any of the attributes is unset, which means that a check has not
+ * reported yet.
+ */
 export interface LocationWithoutReport extends RuleElement {
   readonly kind: 'unreported';
   readonly score: number;
   readonly attributes: readonly string[];
 }
 
-/** Location rules that use node attributes; pcs accepts given ids for them. */
+/** A location rule that reads node attributes. Unlike for other location constraints, kp2pcm chooses its ID. */
 export type AttributeRule = LocationRule | LocationScore | LocationWithoutReport;
 
 export type Constraint = LocationPreference | LocationBan | AttributeRule;
 
 /**
- * `resource` runs where `with` runs: always, or with a score that is added to the others. The score applies to the
- * whole group or clone.
+ * A colocation constraint that places `resource` on the same node as `with`. An infinite score is mandatory, and a
+ * finite score is added to the other scores. The score applies to the whole group or clone.
  */
 export interface Colocation extends PlanElement {
   readonly resource: string;
@@ -126,39 +137,39 @@ export interface Colocation extends PlanElement {
   readonly score: number | 'INFINITY' | '-INFINITY';
 }
 
-/** A group that runs where a resource of the administrator is promoted, and starts after that. */
+/** A resource group that runs on the node where a user-defined resource is promoted, and starts after the promotion. */
 export interface Followed extends PlanElement {
   readonly group: string;
-  /** A promotable clone, which is in the cluster and not in the plan. */
+  /** The ID of the promotable clone. It must already exist in the cluster, because the plan does not create it. */
   readonly resource: string;
 }
 
-/** The action of `second` starts after that of `first` has finished. */
+/** An ordering constraint: the action of `second` starts after the action of `first` has finished. */
 export interface Order extends PlanElement {
   readonly first: string;
   readonly second: string;
-  /** The action of `first`, and of `second` unless secondAction is set. */
+  /** The action of `first`. It is also the action of `second`, unless `secondAction` is set. */
   readonly action: 'start' | 'stop';
   readonly secondAction?: 'start' | 'stop';
-  /** Optional: it applies only if both actions are in one transition. */
+  /** An Optional constraint applies only if both actions happen in the same transition. */
   readonly strength: 'Mandatory' | 'Optional';
-  /** Whether the reverse actions happen in the reverse order. */
+  /** True if the opposite actions, such as stop for start, happen in the reverse order. */
   readonly symmetrical: boolean;
 }
 
-/** A program that every node runs at every event of the cluster, as hacluster. */
+/** A Pacemaker alert: a program that runs as the user hacluster whenever a cluster event occurs. */
 export interface Alert extends PlanElement {
   readonly path: string;
-  /** Environment variables of the program. */
+  /** The environment variables that are passed to the alert program. */
   readonly options: Readonly<Record<string, string>>;
-  /** The program runs once for each. pcs 0.11.5 fails at a value with an apostrophe. */
+  /** The alert program runs once for each recipient. pcs 0.11.5 fails if a value contains an apostrophe. */
   readonly recipients: readonly { readonly id: string; readonly value: string }[];
 }
 
-/** The devices that must all succeed at this level to fence the node; the levels are tried in order. */
+/** One fencing level of a node. All of its devices must succeed, and Pacemaker tries the levels in order. */
 export interface FencingLevel extends PlanElement {
   readonly node: string;
-  /** From 1. */
+  /** The number of the level, starting at 1. */
   readonly level: number;
   readonly devices: readonly string[];
 }
@@ -169,65 +180,86 @@ export interface Property {
   readonly origin: Origin;
 }
 
-/** A node that balances services with IPVS, and what manages IPVS there after the addresses have moved to Pacemaker. */
+/** A node that acts as an IPVS load balancer, and the program that manages its IPVS table after the migration. */
 export interface Balancer {
   readonly node: string;
-  /** Keepalived without VRRP in a separate unit, or a clone of ldirectord. */
+  /**
+   * The program that manages IPVS: Keepalived without VRRP in a separate systemd unit, or a Pacemaker clone of
+   * ldirectord.
+   */
   readonly keeper: 'keepalived' | 'ldirectord';
   readonly origin: Origin;
 }
 
-/** A check that --manage-services would replace by the service itself, or by a ping. */
+/**
+ * A health check that --manage-services would replace with a resource for the checked service, or with a ping resource.
+ */
 export interface CheckOffer {
-  /** Id of the agent that runs the check now. */
+  /** The ID of the resource that runs the check in this plan. */
   readonly check: string;
   readonly agent: string;
   /** The host that ocf:pacemaker:ping would ping. */
   readonly host?: string;
 }
 
-/** A file that a check, a notify script or the reader of a FIFO needs on a node, and that the plan does not contain. */
+/**
+ * A user's file that must exist on a node for a check, a notify script or a FIFO reader. The plan does not install it.
+ */
 export interface NeededScript {
   readonly node: string;
-  /** As in the configuration: without a directory it is searched in the PATH. */
+  /** The path as written in the configuration. A name without a directory is searched in PATH. */
   readonly path: string;
-  /** A program is run; the script of an interpreter is only read. The preflight looks into all, and into some only that. */
+  /**
+   * How the file is used: `run` for a program, `read` for a script that an interpreter reads, and `look` for a file
+   * that the preflight step only scans.
+   */
   readonly access: 'run' | 'read' | 'look';
-  /** The user that runs or reads it; absent: keepalived_script if that account exists, else root. */
+  /**
+   * The user that runs or reads the file. If it is absent, the user is keepalived_script if that account exists, and
+   * otherwise root.
+   */
   readonly user?: string;
   readonly group?: string;
   readonly from: Place;
 }
 
-/** A file that must be on the nodes before the cluster is configured. */
+/** A file that must be installed on the nodes before the cluster is configured. */
 export interface PlanFile {
-  /** The only node that gets it; absent: all nodes. */
+  /** The only node that gets the file. If it is absent, all nodes get the file. */
   readonly node?: string;
   readonly path: string;
-  /** Octal, as for chmod. */
+  /** The file permissions in octal, as for chmod. */
   readonly mode: string;
   readonly content: string;
   readonly why: string;
 }
 
-/** Something that is wrong with the failover of today, for whoever signs the migration. */
+/** A problem of the existing Keepalived setup, which MIGRATION.md lists at the top. */
 export interface FailoverFault {
-  /** What, without a capital letter and a full stop. */
+  /** A short description of the problem, without an initial capital or a final full stop. */
   readonly summary: string;
-  /** What Keepalived does, and what the cluster will do. */
+  /** An explanation of what Keepalived does now, and of what the cluster will do after the migration. */
   readonly detail: string;
-  /** What to change; absent where nobody can. */
+  /** Advice on how to fix the problem. It is absent if the user cannot fix it. */
   readonly help?: string;
   readonly from: readonly Place[];
 }
 
-/** The version of the plan's JSON format. Fields may be added without a new number; a change of meaning needs the next. */
+/**
+ * The version of the plan.json format. Adding a field keeps the version, but changing the meaning of a field needs a
+ * new one.
+ */
 export const planFormat = 'kp2pcm.plan/1';
 
 /**
- * `exact`: same behaviour. `equivalent`: same result in another way. `approximate`: differs, as the reason says.
- * `manual`: the administrator must do it. `not-needed`: no effect after the migration. `ignored`: Keepalived ignores it too.
- * `unknown`: not a keyword of keepalived.conf.
+ * The outcomes that a directive can have.
+ * - `exact`: the behaviour is the same.
+ * - `equivalent`: the result is the same, but it is achieved in another way.
+ * - `approximate`: the behaviour differs, as the reason explains.
+ * - `manual`: the administrator must recreate the behaviour.
+ * - `not-needed`: the directive has no purpose after the migration.
+ * - `ignored`: Keepalived ignores the directive too.
+ * - `unknown`: the word is not a keyword of keepalived.conf.
  */
 export const fateKinds = [
   'exact',
@@ -240,25 +272,28 @@ export const fateKinds = [
 ] as const;
 export type FateKind = (typeof fateKinds)[number];
 
-/** Outcomes with which something is lost or must be done manually. */
+/** The outcomes in which some behaviour is lost or must be recreated manually. */
 export const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
 export type LossKind = (typeof lossKinds)[number];
 
-/** How a directive was translated, and why. A loss also has a workaround: what to do to get the behaviour back, or to do without it. */
+/** The outcome of a directive with its reason. An approximate or manual outcome also has a workaround, in `wayOut`. */
 export type FateInWords =
   | { readonly fate: LossKind; readonly reason: string; readonly wayOut: string }
   | { readonly fate: Exclude<FateKind, LossKind>; readonly reason: string; readonly wayOut?: never };
 
-/** How one directive of the input was translated. */
+/** The outcome of one directive, together with its location and the mapping rule that handled it. */
 export type Fate = Place &
   FateInWords & {
-    /** Its path in the configuration: `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. Never a secret. */
+    /**
+     * The path of the directive in the configuration, such as `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. It
+     * never contains a secret.
+     */
     readonly path: string;
-    /** The rule that handled it. */
+    /** The name of the mapping rule that handled the directive. */
     readonly rule: string;
   };
 
-/** A fate of any kind: the workaround is left out if the kind needs none. */
+/** Builds an outcome with its reason. The workaround is included only if the outcome is approximate or manual. */
 export function fateInWords(fate: FateKind, reason: string, wayOut: string): FateInWords {
   return isLoss(fate) ? { fate, reason, wayOut } : { fate, reason };
 }
@@ -269,67 +304,73 @@ export function isLoss(fate: FateKind): fate is LossKind {
 
 export interface PlanNode {
   readonly name: string;
-  /** Addresses for the cluster's own traffic, if the configuration has them (unicast_src_ip, unicast_peer). */
+  /** The node's addresses for Corosync traffic, if they are known from unicast_src_ip, unicast_peer or kp2pcm.yaml. */
   readonly addresses: readonly string[];
-  /** Its configuration file; absent for a peer that only another node's file mentions. */
+  /** The node's configuration file. It is absent for a peer that is only mentioned in another node's file. */
   readonly file?: string;
-  /** Set if the name is assumed: the scripts then have it in this variable, which can be edited. */
+  /** If the node name is only assumed, this is the shell variable that holds the name in the scripts. */
   readonly variable?: string;
 }
 
-/** Something that the administrator must do. */
+/** A task that the administrator must do manually before or after the migration. */
 export interface ManualStep {
-  /** A heading, a few words. */
+  /** A short heading for the task. */
   readonly title: string;
-  /** What to do and what happens if it is not done. */
+  /** A description of what to do, and of what happens if the task is skipped. */
   readonly instruction: string;
   readonly when: 'before' | 'after';
   readonly from: readonly Place[];
 }
 
-/** One group of addresses that moves together, for the report. */
+/** A VRRP instance or sync group, whose VIPs move together as one Pacemaker resource group. */
 export interface PlanInstance {
-  /** Keepalived's names: one instance, or all members of a sync group. */
+  /** The names of the VRRP instances: a single instance, or all members of a sync group. */
   readonly instances: readonly string[];
   readonly syncGroup?: string;
-  /** Id of the Pacemaker group. */
+  /** The ID of the Pacemaker resource group. */
   readonly group: string;
   readonly virtualRouterIds: readonly number[];
   readonly addresses: readonly PlanAddress[];
   readonly nodes: readonly PlanInstanceNode[];
   readonly preempts: boolean;
-  /** Keepalived's time from an unexpected failure of the active node to the takeover, in milliseconds. */
+  /** The time that Keepalived needs to take over after the active node fails unexpectedly, in milliseconds. */
   readonly failoverMs: number;
 }
 
 export interface PlanAddress {
-  /** Id of its resource. */
+  /** The ID of the resource that manages this VIP. */
   readonly resource: string;
   readonly address: string;
   readonly prefixLength: number;
   readonly family: 'ipv4' | 'ipv6';
-  /** Its interface on each node on which it may run. */
+  /** Maps each node that may hold the VIP to the interface that it uses there. */
   readonly interfaces: Readonly<Record<string, string>>;
-  /** Keepalived has it on an interface that it created (use_vmac, use_ipvlan), from which it moves to the one of the plan. */
+  /**
+   * Set if Keepalived holds the VIP on a virtual interface (use_vmac or use_ipvlan). The cutover moves the VIP from
+   * there to the interface in the plan.
+   */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * It is link-local, on lo, or on several interfaces: the scripts search it only on its interface and give it no
-   * placeholder.
+   * True if the VIP is link-local, on lo, or configured on several interfaces. The scripts then search for it only on
+   * its own interface, and do not keep it up with a placeholder address.
    */
   readonly byInterface?: boolean;
 }
 
 export interface PlanInstanceNode {
   readonly node: string;
-  /** Absent: not known (only another node's file was given). */
+  /** The node's VRRP priority. It is absent if the node's configuration file was not given. */
   readonly priority?: number;
   readonly state?: 'MASTER' | 'BACKUP';
   readonly nopreempt?: boolean;
-  /** Its location score in the plan. */
+  /** The node's location score for this resource group. */
   readonly score: number;
 }
 
-/** Estimates for the VIP that is down longest, in milliseconds. They do not include fencing or services. */
+/**
+ * Estimated downtime of the VIP that is down longest, in milliseconds. The time for fencing and for starting services
+ * is not included.
+ */
 export interface Downtime {
   readonly plannedMoveMs: number;
   readonly nodeFailureMs: number;
@@ -337,15 +378,18 @@ export interface Downtime {
 
 export interface ClusterSettings {
   readonly name: string;
-  /** Corosync's totem token in milliseconds; token_coefficient is always 0. */
+  /**
+   * Corosync's token timeout in milliseconds. token_coefficient is always 0, so the timeout does not grow with the
+   * number of nodes.
+   */
   readonly tokenMs: number;
-  /** Expected time from an unexpected node failure until another node has the address, in milliseconds. */
+  /** The expected time from an unexpected node failure until another node holds the VIPs, in milliseconds. */
   readonly failoverMs: number;
-  /** This configuration with Keepalived and with each profile. Absent in plans of releases before 0.3.0. */
+  /** The estimated downtime with Keepalived and with each agent profile. It is absent in plans written before 0.3.0. */
   readonly downtime?: Readonly<Record<'keepalived' | AgentProfile, Downtime>>;
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
   readonly fencing: 'none' | 'devices';
-  /** Interfaces on which VRRP ran and for which the plan knows no Corosync link. Absent if there are none. */
+  /** The interfaces that VRRP used and that have no known Corosync link. The field is absent if there are none. */
   readonly unlinkedInterfaces?: readonly string[];
   readonly origins: {
     readonly name: Origin;
@@ -355,12 +399,15 @@ export interface ClusterSettings {
   };
 }
 
-/** A secret that no output contains: the script replaces a placeholder by it when it runs. */
+/**
+ * A reference to a secret. Generated files contain only the placeholder, which the script replaces with the secret at
+ * run time.
+ */
 export interface PlanSecret {
   readonly placeholder: string;
   readonly resource: string;
   readonly parameter: string;
-  /** Whether `source` is the path of a file, whose first line is used, or an environment variable. */
+  /** Whether `source` names a file, whose first line is the secret, or an environment variable. */
   readonly kind: 'file' | 'environment';
   readonly source: string;
 }
@@ -368,34 +415,37 @@ export interface PlanSecret {
 /** The steps of migrate.sh that run commands of the plan. */
 export type CommandStep = 'cluster' | 'configure' | 'cutover';
 
-/** One command, as the words that the program receives. */
+/** A command that migrate.sh runs, as a list of unquoted arguments. */
 export interface Command {
   readonly step: CommandStep;
   readonly argv: readonly string[];
-  /** One line, for the reviewer. */
+  /** A one-line explanation of the command, for reviewers. */
   readonly why: string;
   readonly from: readonly Place[];
 }
 
 /**
- * `standard` uses the distribution's resource agents wherever one does the job. `fast` uses agents of kp2pcm for VIPs, routes
- * and links, so that a planned move loses no packet.
+ * The agent profiles. `standard` uses the distribution's resource agents wherever possible. `fast` uses kp2pcm's own
+ * agents for VIPs, routes and links, so that a planned move loses no packets.
  */
 export const agentProfiles = ['standard', 'fast'] as const;
 export type AgentProfile = (typeof agentProfiles)[number];
 
-/** The whole migration as data. All generated files are made from it. */
+/** The complete description of a migration. All output files are generated from it. */
 export interface Plan {
   readonly format: typeof planFormat;
-  /** Twelve hexadecimal digits, computed from all that the scripts do: the scripts of one plan share it. */
+  /**
+   * Twelve hexadecimal digits that identify the plan in all of its scripts. They are a hash of the nodes, resources,
+   * VIPs and load balancers.
+   */
   readonly planId: string;
-  /** Names of the input files, in the order given. */
+  /** The names of the input files, in the order in which they were given. */
   readonly sources: readonly string[];
-  /** The release of Keepalived for which they were read. */
+  /** The Keepalived release whose rules were used to read the input files. */
   readonly release?: Release;
-  /** Absent in plans of releases before 0.3.0, which count as `fast`. */
+  /** The agent profile. It is absent in plans written before 0.3.0, which count as `fast`. */
   readonly agents?: AgentProfile;
-  /** The plan is written as the short, linear scripts of `--plain`. Absent for the full scripts. */
+  /** True if the plan is written as the short, linear scripts of `--plain`. It is absent for the full scripts. */
   readonly plain?: true;
   readonly nodes: readonly PlanNode[];
   readonly cluster: ClusterSettings;
@@ -405,24 +455,26 @@ export interface Plan {
   readonly constraints: readonly Constraint[];
   readonly colocations: readonly Colocation[];
   readonly orders: readonly Order[];
-  /** Absent if there are none. */
+  /** The groups that follow a promotable resource. The field is absent if there are none. */
   readonly followed?: readonly Followed[];
   readonly fencingLevels: readonly FencingLevel[];
   readonly alerts: readonly Alert[];
-  /** Absent if no node has a virtual server. */
+  /** The nodes that act as load balancers. The field is absent if no node has a virtual server. */
   readonly balancers?: readonly Balancer[];
-  /** Absent if there are none, or with --manage-services. */
+  /**
+   * The checks that --manage-services would replace. The field is absent if there are none, or if that option was used.
+   */
   readonly offers?: readonly CheckOffer[];
   readonly secrets: readonly PlanSecret[];
-  /** Absent if the nodes need none. */
+  /** The user's scripts that must exist on the nodes. The field is absent if there are none. */
   readonly scripts?: readonly NeededScript[];
   readonly files: readonly PlanFile[];
   readonly manualSteps: readonly ManualStep[];
-  /** Absent if there are none. */
+  /** The problems of the existing Keepalived setup. The field is absent if there are none. */
   readonly faults?: readonly FailoverFault[];
   readonly fates: readonly Fate[];
   readonly commands: readonly Command[];
 }
 
-/** The plan as the rules make it, before its commands and its id are computed. */
+/** The plan as the mapping rules produce it, before its commands and its ID are added. */
 export type PlanBody = Omit<Plan, 'format' | 'planId' | 'commands'>;

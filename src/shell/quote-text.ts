@@ -1,22 +1,29 @@
-// What sh takes literally at any place of a word. `~` and `=` are special only at certain places, which is why
-// `~` is missing here and an assignment's place (the first word) is never given to this function unquoted.
+// Matches a word that the shell takes literally without quotes. `~` is excluded, because it is expanded in some
+// positions. `=` is allowed, because it is special only in the first word of a command, which never comes from the
+// configuration.
 const plainWord = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
-// What double quotes leave as it is: printable ASCII but for five characters. `!` is among the five only for an
-// interactive bash, into which people paste lines of a script.
+// Matches text that is literal inside double quotes: printable ASCII except `"`, `$`, backtick, backslash and `!`. `!`
+// is special only in an interactive bash, but users do paste script lines there.
 const plainInDoubleQuotes = /^[ #%-[\]^_a-~]*$/;
 
-/** Format characters, a right-to-left override above all, show a reader another word than the shell runs. */
+/**
+ * Matches Unicode format characters, such as a right-to-left override. They can make a word look different from what
+ * the shell runs.
+ */
 const misleading = /([\p{Cf}\p{Zl}\p{Zp}]+)/u;
 
-/** ShellCheck takes them for the shell's own when they stand among the words of a command: `order start A then start B`. */
+/**
+ * These shell keywords are quoted, because ShellCheck mistakes them for syntax in arguments such as `order start A then
+ * start B`.
+ */
 const reserved = new Set(['then', 'do', 'done', 'fi', 'elif', 'esac']);
 
 /**
- * Quotes a text as one word for sh and bash: every value that reaches a shell goes through here.
- *
+ * Quotes a text as one word for sh and bash. Every value that is written into a shell script must go through this
+ * function.
  * @returns one shell word that expands to exactly the text
- * @throws on a NUL character, which no argument of a program can hold
+ * @throws if the text contains a NUL character, which a program argument cannot hold
  */
 export function quoteText(text: string): string {
   if (text.includes('\0')) throw new RangeError('a word for the shell holds a NUL character');
@@ -27,7 +34,7 @@ export function quoteText(text: string): string {
       .map((part, index) => (index % 2 === 1 ? asBytes(part) : part && quoteText(part)));
     return parts.join('');
   }
-  // A text with apostrophes, and nothing that double quotes leave special, is easier to read in double quotes.
+  // A text with apostrophes is easier to read in double quotes, provided that none of its characters is special there.
   if (text.includes("'") && plainInDoubleQuotes.test(text)) return `"${text}"`;
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
@@ -38,8 +45,8 @@ function asBytes(text: string): string {
 }
 
 /**
- * A word of a command in a unit file. systemd knows double quotes and C's escapes, and expands `%` and `$` in them
- * (systemd.service(5), "Command lines"). What is not printable ASCII is written as bytes.
+ * Quotes one argument of a command in a systemd unit file. systemd expands `%`, `$` and C escapes inside double quotes
+ * (see "Command lines" in systemd.service(5)). Bytes that are not printable ASCII are written as hexadecimal escapes.
  */
 export function quoteForSystemd(word: string): string {
   const written = [...new TextEncoder().encode(word)].map((byte) => {
@@ -51,32 +58,36 @@ export function quoteForSystemd(word: string): string {
 }
 
 /**
- * What a terminal would obey, hide or reorder instead of showing: control characters but the tab and the line feed,
- * format characters (bidirectional overrides, zero-width ones, the soft hyphen, the byte order mark), line and paragraph
- * separators, lone surrogates. The no-break space is among them since keepalived does not take it for a blank, and nobody
- * can see why a line with one is not understood.
+ * Matches the characters that a terminal would interpret, hide or reorder: control characters except tab and line feed,
+ * format characters, line and paragraph separators, and lone surrogates. It also matches the no-break space, which
+ * looks like a space although Keepalived does not treat it as one.
  */
 const hidden = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u00a0]/gu;
 
-/** `text` with everything that a terminal would not simply print written as `<U+001B>`. Tabs and line feeds stay. */
+/**
+ * Replaces invisible and control characters with their code points, such as `<U+001B>`. Tabs and line feeds are kept.
+ */
 export function visibleText(text: string): string {
   return text.replace(hidden, codePointName);
 }
 
-/** The same for text that must stay on one line: line feeds and tabs are written out too. */
+/**
+ * Replaces invisible and control characters with their code points, including tabs and line feeds, so that the text
+ * stays on one line.
+ */
 export function visibleLine(text: string): string {
   return visibleText(text).replace(/[\t\n]/g, codePointName);
 }
 
 /**
- * A value as JSON for people and programs, with a final newline: what a terminal would obey, hide or reorder is an escape,
- * which means the same to a program.
+ * Formats a value as indented JSON with a final newline. Invisible and control characters are written as JSON escapes,
+ * so that the output is safe to print in a terminal.
  */
 export function visibleJson(value: unknown): string {
   return `${JSON.stringify(value, null, 2).replace(hidden, jsonEscape)}\n`;
 }
 
-/** A character beyond U+FFFF is two units in JSON. */
+/** Returns the JSON escape of a character. A character above U+FFFF needs two escapes, one for each surrogate. */
 function jsonEscape(character: string): string {
   return character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

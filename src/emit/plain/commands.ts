@@ -11,7 +11,10 @@ import { insertSecretVariables } from '../secret-variables.ts';
 
 const lineWidth = 120;
 
-/** The plan's commands as the plain migrate.sh runs them, each below a comment with its reason and its origin. */
+/**
+ * Lays out the plan's commands for the plain migrate.sh. Each command gets a comment with its reason and its source
+ * lines.
+ */
 export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   const commands = layOutCommands(plan, pcs);
   // The real node names are known only when the script runs.
@@ -34,7 +37,10 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   };
 }
 
-/** The lines that a command comes from. A link monitor has those of its rule, and a rule without any those of its group. */
+/**
+ * Returns the source lines of a command. A link monitor has none of its own and uses those of the next command, its
+ * rule. A rule without source lines uses those of its group.
+ */
 function findPlaces(
   plan: Plan,
   { words, from }: ScriptCommand,
@@ -47,13 +53,17 @@ function findPlaces(
 }
 
 function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // This command has the origin of its group, whose reason already stands above the command before it.
+  // `pcs resource meta` has the same reason as the group command before it, so it gets its own text to avoid a repeated
+  // comment.
   const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return visibleLine(from.length > 0 ? `${reason} (${placesInWords(from)})` : reason);
 }
 
-/** Writes out the values for which the plain script has no variable, such as the token. The cluster also starts. */
+/**
+ * Adapts a cluster setup command for the plain script. Variables that the script lacks, such as the token, are replaced
+ * by their values, and `setup` also starts the cluster.
+ */
 function adaptClusterCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>
     typeof word !== 'string' &&
@@ -66,14 +76,17 @@ function applyToFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
   return program === 'pcs' ? [program, '-f', 'new.xml', ...rest] : ['CIB_file=new.xml', program, ...rest];
 }
 
-/** Breaks words into lines that leave room for an indentation and a backslash. `taken` is used up on the first line. */
+/**
+ * Splits arguments into lines that leave room for indentation and a backslash. `taken` is the number of columns already
+ * used on the first line.
+ */
 export function wrapWords(words: readonly CommandWord[], taken = 0): CommandWord[][] {
   const width = lineWidth - 3;
   const lines: CommandWord[][] = [[]];
   let room = width - taken;
   for (const [index, word] of words.entries()) {
     const needed = quoteWord(word).length + 1;
-    // `op monitor interval=10s` is easier to read in one piece.
+    // An operation such as `op monitor interval=10s` is kept on one line, because that is easier to read.
     const together =
       word === 'op'
         ? words

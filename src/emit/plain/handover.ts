@@ -5,30 +5,35 @@ import { quoteText, visibleLine } from '../../shell/quote-text.ts';
 import { nodeWords } from '../command-words.ts';
 import { isAgent } from '../script-page.ts';
 
-/** A command for the shell of a node. The templates quote it once more, as one argument of ssh. */
+/**
+ * Quotes and joins arguments into a shell command for a node. The templates quote the result again, as one argument of
+ * ssh.
+ */
 export function joinCommand(...words: readonly string[]): string {
   return words.map(quoteText).join(' ');
 }
 
-/** Agents that only report or prepare something. They do no harm while Keepalived still holds the VIPs. */
+/**
+ * Matches the agents that only monitor or prepare something. They can safely run while Keepalived still holds the VIPs.
+ */
 const harmlessAgents =
   /^stonith:|^ocf:(?:heartbeat:ethmonitor|pacemaker:ping|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
 
-/** The ids of the resources that stay unmanaged until the cutover. */
+/** Lists the IDs of the resources that stay unmanaged until the cutover. */
 export function listWaitingResources(plan: Plan): string[] {
   return contentsOf(plan)
     .outermost.filter(({ id }) => !primitivesIn(plan, id).every(({ agent }) => harmlessAgents.test(agent)))
     .map(({ id }) => id);
 }
 
-/** The units of systemd that Pacemaker takes over, with the commands that check, disable and enable them. */
+/** Lists the systemd units that Pacemaker takes over, each with the commands that check, disable and enable it. */
 export function listUnits(plan: Plan) {
   const { outermost, locations } = contentsOf(plan);
   const word = nodeWords(plan.nodes);
   return outermost.flatMap(({ id }) => {
     const banned = (locations.get(id) ?? []).flatMap((rule) => (rule.kind === 'avoids' ? [rule.node] : []));
     const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
-    /** A node of null stands for all nodes. */
+    /** The nodes on which the unit may run. A single entry with the node null means all nodes. */
     const places = banned.length === 0 ? [{ node: null }] : allowed.map(({ name }) => ({ node: word(name) }));
     return primitivesIn(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
@@ -40,10 +45,12 @@ function describeUnit({ agent, origin }: Primitive) {
   const name = agent.slice('systemd:'.length);
   const unit = /\.(?:service|socket|mount|timer|path|target)$/.test(name) ? name : `${name}.service`;
   const quoted = quoteText(unit);
-  // Keepalived's notify scripts start such a service again, on the MASTER only.
+  // The rollback does not start a service that notify scripts control, because those scripts start it on the MASTER
+  // only.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
   return {
-    // `systemctl disable` would remove an alias, and Pacemaker would lose the service.
+    // An alias is rejected, because `systemctl disable` would remove it and Pacemaker could then no longer find the
+    // service.
     check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}`,
     missing: visibleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
     disable: joinCommand('systemctl', 'disable', unit),
@@ -53,7 +60,10 @@ function describeUnit({ agent, origin }: Primitive) {
   };
 }
 
-/** For each group with notify scripts: a VIP that shows its active node, and the commands that adopt the states. */
+/**
+ * For each group with notify scripts, returns a VIP that identifies its active node, and the commands that record the
+ * current state so that the cutover runs no script.
+ */
 export function listNotifiers(plan: Plan) {
   const { notifiers } = contentsOf(plan);
   return plan.instances.flatMap(({ group, addresses: [first] }) => {
@@ -70,7 +80,10 @@ export function hasNotifyScripts(plan: Plan): boolean {
   return notifiers.length > 0 || primitives.some(({ origin }) => origin.rule === 'notified-service');
 }
 
-/** Commands that give the routes of ocf:heartbeat:Route Keepalived's protocol number, 18. */
+/**
+ * Returns the commands that set the protocol of each ocf:heartbeat:Route route to 18, the number by which Keepalived
+ * recognises its own routes.
+ */
 export function listRouteMarks(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return contentsOf(plan)
@@ -86,12 +99,18 @@ export function listRouteMarks(plan: Plan): string[] {
     });
 }
 
-/** The drop-in that lets systemd restart Corosync, as the full script installs it. Empty with fencing. */
+/**
+ * Returns the path of the systemd drop-in that restarts Corosync after a crash. Returns '' if the cluster has fencing
+ * and needs no drop-in.
+ */
 export function corosyncDropInOf({ cluster }: Plan): string {
   return cluster.fencing === 'none' ? '/etc/systemd/system/corosync.service.d/kp2pcm.conf' : '';
 }
 
-/** Commands that remove what the cluster leaves on a node when it ends in maintenance mode. */
+/**
+ * Returns the commands that remove the packet filters and files that remain on a node after the cluster is stopped in
+ * maintenance mode.
+ */
 export function listCleanups(plan: Plan): string[] {
   const filter = agentPath('no-accept');
   const filters = contentsOf(plan)
@@ -107,7 +126,10 @@ export function listCleanups(plan: Plan): string[] {
   return [...filters, ...[...paths].map((path) => joinCommand('rm', '-f', path))];
 }
 
-/** A sentence about services with OCF agents, which the rollback cannot give back to systemd. Empty without any. */
+/**
+ * Returns a warning about services with OCF agents, which the rollback cannot hand back to systemd. Returns '' if there
+ * are none.
+ */
 export function describeLeftRunning(plan: Plan): string {
   const ids = contentsOf(plan).services.flatMap(({ id, agent }) => (agent.startsWith('ocf:') ? [id] : []));
   if (ids.length === 0) return '';

@@ -11,7 +11,7 @@ interface Obstacle {
   readonly origin: Pick<Origin, 'from'> | undefined;
 }
 
-/** One error for each kind of thing in the plan that the plain scripts cannot migrate safely. */
+/** Returns one error for each kind of feature in the plan that the plain scripts cannot migrate safely. */
 export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnostic[] = []): Diagnostic[] {
   if (profileOf(plan) === 'fast')
     return [
@@ -26,7 +26,8 @@ export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnost
     find(plan),
   );
   obstacles.push(...findChecksOfKeepalived(diagnostics));
-  // Each of those may also need an agent with Python, which would be the same refusal in other words.
+  // Python agents are reported only if there is no other obstacle, because they usually belong to a feature that is
+  // already reported.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => refuse(first));
 }
@@ -93,7 +94,7 @@ function findServiceObstacles(plan: Plan): Obstacle[] {
   ];
 }
 
-/** Directives of global_defs that the steps of the plain scripts do not allow for, each with the reason. */
+/** The global_defs directives that the plain scripts do not support, each with the reason. */
 const refusedSettings: readonly (readonly [path: RegExp, reason: string])[] = [
   [
     /^global_defs\/(\w*process_names?)\b/,

@@ -3,7 +3,10 @@ import type { Plan } from '../../plan/plan.ts';
 import { hasNotifyScripts } from './handover.ts';
 import { electionSeconds, listNameArguments, plainStateDirectory } from './scripts.ts';
 
-/** What MIGRATION.md says about the plain scripts. Null for a plan with the full scripts. */
+/**
+ * Returns the data for the sections of MIGRATION.md about the `--plain` scripts, or null if the plan uses the full
+ * scripts.
+ */
 export function reportPlainScripts(plan: Plan) {
   if (!plan.plain) return null;
   const nameArguments = listNameArguments(plan);

@@ -31,7 +31,10 @@ export function plainStateDirectory({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
-/** The short, linear scripts of `--plain`. A migrate.sh that is asked for alone writes its own rollback.sh. */
+/**
+ * Renders the short, linear scripts of `--plain`. If only migrate.sh is requested, it embeds rollback.sh and writes it
+ * at run time.
+ */
 export function emitPlainScripts(
   plan: Plan,
   names: readonly ScriptName[],
@@ -59,7 +62,7 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     sources: visibleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
     state: plainStateDirectory(plan),
-    // The full scripts use the same two files.
+    // The full scripts use the same lock file and the same drop-in.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
     corosyncDropIn: corosyncDropInOf(plan),
@@ -92,19 +95,22 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     files: plan.files.map(({ node, why, ...file }) => ({
       ...file,
       why: visibleLine(why),
-      /** The number of the argument that holds the name of the only node that gets the file. */
+      /** If only one node gets the file, this is the position of the shell argument that holds that node's name. */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),
   };
 }
 
-/** The time that rollback.sh gives Keepalived to start, to run its checks for the first time and to elect a MASTER. */
+/** Returns how many seconds rollback.sh gives Keepalived to start, run its first checks and elect a MASTER. */
 export function electionSeconds({ instances }: Plan): number {
   const startS = 3;
   return startS + Math.ceil(Math.max(...instances.map(({ failoverMs }) => failoverMs)) / 1000);
 }
 
-/** The node names that the files do not tell. migrate.sh and backup.sh take them as arguments, in this order. */
+/**
+ * Lists the nodes whose names are only assumed. migrate.sh and backup.sh take the real names as arguments, in this
+ * order.
+ */
 export function listNameArguments({ nodes }: Plan) {
   return nodes
     .flatMap(({ variable, ...node }) => (variable === undefined ? [] : [{ variable, ...node }]))
@@ -121,7 +127,7 @@ export function listNameArguments({ nodes }: Plan) {
     });
 }
 
-/** Programs and agents that every node must have. */
+/** Lists the programs and resource agents that must be installed on every node. */
 function listPrograms(plan: Plan): string[] {
   const needs = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
   const ofAgents = needs.find(([call]) => call === 'requires')?.slice(1) ?? [];
@@ -129,12 +135,15 @@ function listPrograms(plan: Plan): string[] {
   return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
 }
 
-/** Extended regular expressions for lines of a script that deal with Keepalived. */
+/**
+ * These extended regular expressions match script lines that start or stop Keepalived, or that test whether it is
+ * running.
+ */
 const controlsKeepalived = '(stop|start|kill).*keepalived|keepalived (stop|start|restart)';
 const asksForKeepalived =
   '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
 
-/** A command that prints the lines of the user's scripts that match one of these expressions. Empty without scripts. */
+/** Returns a grep command that searches the user's scripts for a pattern. Returns '' if the plan has no scripts. */
 function searchScriptsCommand({ scripts = [] }: Plan, pattern: string): string {
   const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
   return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${joinCommand(...paths)} || true`;
