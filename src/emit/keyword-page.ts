@@ -83,9 +83,9 @@ function facts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
     ['Default', spec.default],
     ['No value', missingWordInWords(spec)],
     ['Repeated', repeatInWords(spec)],
-    ['Known', releasesInWords(spec)],
+    ['Releases', releasesInWords(spec)],
     ['Same as', spec.aliasOf],
-    ['Also', spellings.join(', ') || undefined],
+    ['Aliases', spellings.join(', ') || undefined],
     ['Status', spec.deprecated && 'deprecated'],
     ['Note', spec.notes],
   ];
@@ -96,9 +96,9 @@ function facts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
 
 /** The keywords of a block, or the words of an entry. */
 function inside({ children, entry, body }: DirectiveSpec): string[] {
-  if (children) return ['', 'Holds:', ...indented(children.map(({ keyword }) => keyword).join(' '))];
+  if (children) return ['', 'Contains:', ...indented(children.map(({ keyword }) => keyword).join(' '))];
   if (entry) return ['', ...entryLines(entryShapes[entry])];
-  return body === 'words' ? ['', 'Holds words; line breaks between them do not matter.'] : [];
+  return body === 'words' ? ['', 'Contains a list of words. Line breaks between them do not matter.'] : [];
 }
 
 function entryLines({ form, tokens, unknownWord, notes }: EntryShape): string[] {
@@ -119,7 +119,7 @@ function inPacemaker(path: readonly string[], { until }: DirectiveSpec): string[
   const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
   const ends = listPossibleOutcomes(path)
     .join(', ')
-    .replace(/, ([^,]+)$/, ' or $1, as the case may be');
+    .replace(/, ([^,]+)$/, ' or $1, depending on the configuration');
   return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => indented(text))];
 }
 

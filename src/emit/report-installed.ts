@@ -9,17 +9,17 @@ import { listOf } from './report-instances.ts';
 /** For each rule that may need an agent of kp2pcm: what the agent does, and how a cluster does without it. */
 const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
   'virtual-address': [
-    'holds a VIP with an option that IPaddr2 lacks',
+    'manages a VIP with an option that IPaddr2 does not support',
     'Remove `peer`, `scope`, `home`, `mngtmpaddr` and `autojoin` from the VIP.',
   ],
   'virtual-route': [
     'adds a route that ocf:heartbeat:Route cannot add',
-    'Give the route a gateway (`via`) and no option except `dev`, `src` and `table`, on all nodes alike. Move a default route to the network configuration.',
+    'Give the route a gateway (`via`) and use no other options than `dev`, `src` and `table`. The route must be the same on all nodes. Move a default route to the network configuration of the nodes.',
   ],
-  'virtual-rule': ['adds a policy rule', 'Move the rule to the network configuration of every node.'],
+  'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
   'track-script': [
-    'runs a check script',
-    'If the script only asks whether a service runs, name that service under `checks` in kp2pcm.yaml (`kp2pcm init` proposes it), and translate with `--manage-services`.',
+    'runs a track script',
+    'If the script only checks whether a service is running, list that service under `checks` in kp2pcm.yaml (`kp2pcm init` suggests the entry). Then run kp2pcm with `--manage-services`.',
   ],
   'track-process': [
     'counts processes',
@@ -31,7 +31,7 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   ],
   notify: [
     'runs notify scripts and writes to FIFOs',
-    'Let Pacemaker run the services that the scripts start (`services` in kp2pcm.yaml), use `pcs alert` for messages, and remove the `notify` lines.',
+    'Let Pacemaker manage the services that the scripts start (`services` in kp2pcm.yaml). Use `pcs alert` for notifications, and remove the `notify` lines.',
   ],
   'notify-fifo': [
     'creates a FIFO, and starts its reader if the configuration names one',
@@ -39,31 +39,31 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   ],
   'no-accept': [
     'drops packets to the VIPs',
-    'Write `accept` in the instance, and drop the packets in the firewall of every node.',
+    'Add `accept` to the instance, and drop the packets in the firewall of every node.',
   ],
   'promote-secondaries': [
     'sets a sysctl',
-    'Set `net.ipv4.conf.all.promote_secondaries=1` in /etc/sysctl.d, and remove the line.',
+    'Set `net.ipv4.conf.all.promote_secondaries=1` in /etc/sysctl.d, and remove `promote_secondaries` from keepalived.conf.',
   ],
   'preempt-delay': [
     'delays the failback',
-    'Remove `preempt_delay`, or write `nopreempt` and move the VIPs back yourself.',
+    'Remove `preempt_delay`, or use `nopreempt` and move the VIPs back manually.',
   ],
-  vmac: ['creates an interface with a virtual MAC address', 'Translate without `--vmac macvlan`.'],
+  vmac: ['creates an interface with a virtual MAC address', 'Run kp2pcm without `--vmac macvlan`.'],
 };
 
 /** In the fast profile these rules use an agent of kp2pcm even where the distribution has one. */
 const fastUses: Readonly<Record<string, string>> = {
-  'virtual-address': 'holds VIPs',
+  'virtual-address': 'manages VIPs',
   'virtual-route': 'adds routes',
   'track-interface': 'monitors links',
 };
 
 function describeUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
   const fastUse = profileOf(plan) === 'fast' ? entryIn(fastUses, origin.rule) : undefined;
-  if (fastUse) return { does: fastUse, without: 'Translate with `--agents standard`.' };
-  const [does, without] = entryIn(agentUses, origin.rule) ?? [origin.why, 'Remove the line.'];
-  return { does, without: offer ? 'Translate with `--manage-services`.' : without };
+  if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
+  const [does, without] = entryIn(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
+  return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
 }
 
 /** The agents of kp2pcm that the plan uses, each with the lines that need it. */
@@ -99,7 +99,7 @@ function reportResidents(plan: Plan): string[] {
   return [
     ...(profileOf(plan) === 'fast'
       ? [
-          'a Python process of kp2pcm, as root, which watches links and VIPs (`systemctl status kp2pcm-watcher`)',
+          'the kp2pcm watcher, a Python process that runs as root and monitors links and VIPs (`systemctl status kp2pcm-watcher`)',
         ]
       : []),
     ...(hasReader ? ['your script that reads the FIFO'] : []),

@@ -72,8 +72,8 @@ function packagesInWords(plan: Plan): string {
   const further = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
   const debian = [...['pacemaker', 'corosync', 'pcs', 'resource-agents'], ...further('debian_has')];
   const others = further('fedora_has').filter((name) => !debian.includes(name));
-  const onRhel = others.length > 0 ? `; RHEL: ${others.join(', ')}` : '';
-  return `${debian.join(', ')} (Ubuntu 24.04: resource-agents-base and -extra${onRhel})`;
+  const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
+  return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
 }
 
 /** How Corosync reaches the nodes: by the addresses that are known, or by their names. */
@@ -84,9 +84,9 @@ function reachInWords(nodes: Plan['nodes']): string {
   return [
     ...(own.length > 0 ? [`Corosync uses ${own.join(', ')}.`] : []),
     ...(named.length > 0
-      ? [`Corosync uses the addresses that the nodes find for ${listOf(named)}, which may not be 127.0.1.1.`]
+      ? [`Corosync finds ${listOf(named)} by name. A node name must not resolve to 127.0.1.1.`]
       : []),
-    'kp2pcm.yaml can name others.',
+    'You can set other addresses in kp2pcm.yaml.',
   ].join(' ');
 }
 
@@ -162,7 +162,7 @@ function reportView(plan: Plan) {
     secretSources: secretSources(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /** A sentence; empty where the layout has no name. */
-    shape: clusterShape(plan).replace(/(?=[:;] )/, ' after the migration'),
+    shape: clusterShape(plan),
     drawing,
     signs: signsIn(drawing),
     scores: scoresInWords(plan),
@@ -211,7 +211,7 @@ function decisions(plan: Plan) {
   const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
     summary,
     detail,
-    help: help.replace(/^did you mean (.*)\?$/, 'probably write $1'),
+    help: help.replace(/^did you mean (.*)\?$/, 'check whether you meant $1'),
     places: filesInWords(from),
   }));
   const isNone =
