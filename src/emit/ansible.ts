@@ -31,7 +31,9 @@ export function ansibleVariables(plan: Plan): string {
   const isIncomplete = contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes);
   const head = targetHead(plan, [
     ...how,
-    ...(isIncomplete ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.'] : []),
+    ...(isIncomplete
+      ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
+      : []),
     ...plan.properties.filter(needsForce).map(explainRefusedProperty),
     `Run the play on the nodes of the cluster: ${names}.`,
   ]);

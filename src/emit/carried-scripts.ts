@@ -1,7 +1,7 @@
 import { type PartName, scriptParts } from '../../templates/scripts/index.ts';
 import type { ScriptName } from './script-parts.ts';
 
-/** A script: its first page, the names of its parts, and its text below the page. */
+/** A rendered script: its plan-specific first page, the names of its parts, and the fixed text below the first page. */
 export interface Script {
   readonly name: ScriptName;
   readonly page: string;
@@ -23,16 +23,16 @@ export function formatPart(name: PartName): string {
 }
 
 /**
- * Returns the function of migrate.sh that prints another script, byte for byte. It holds only the text that migrate.sh
- * does not have already, and reads the rest from the file of migrate.sh.
- *
- * @param shared the parts of migrate.sh
+ * Renders the shell function with which migrate.sh prints another script, byte for byte. The function embeds only the
+ * text that migrate.sh lacks, and copies the shared text from migrate.sh itself at run time.
+ * @param shared the parts that migrate.sh contains
  */
 export function carryScript({ name, page, parts }: Script, shared: readonly PartName[]): string {
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // Shared parts are named, and everything else is text. Neighbours of the same kind share one command.
+  // A piece is either literal text or a list of shared part names. Adjacent pieces of the same kind are merged into one
+  // command.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
   const add = (piece: string | PartName[]) => {
     const last = pieces.at(-1);

@@ -27,20 +27,23 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { quoteYaml, wrapText } from './escaped-text.ts';
 import { proposeStorage } from './storage-draft.ts';
 
-/** How one line uses a unit. */
+/** A configuration line that starts or checks a systemd unit. */
 interface Mention {
   readonly unit: string;
   readonly group: MovingGroup;
-  /** Besides: the script does more than that, or needed-by cannot express the weights of the check. */
+  /**
+   * How the line uses the unit. The roles that end in "besides" mean that the script also does other things, or that
+   * `needed-by` cannot express the weights of the check.
+   */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
-  /** Set for a check with a script file. */
+  /** The service that kp2pcm guessed from reading the script file of a check. It is absent for other lines. */
   readonly guess?: ScriptService | undefined;
 }
 
-/** By unit what checks and notify scripts say of it, group by group in the order of the lines. */
+/** Maps each systemd unit to the checks and notify scripts that mention it, ordered by group and then by line. */
 function mentionedServices(cluster: FailoverCluster, groups: readonly MovingGroup[]): Map<string, Mention[]> {
   const all = groups.flatMap((group) => [...checksOf(group, cluster), ...startsOf(group)]);
   return groupedBy(all, ({ unit }) => unit);
@@ -62,14 +65,14 @@ function checksOf(group: MovingGroup, { configurations }: FailoverCluster): Ment
         const guess = scriptServices.find(({ script }) => kind === 'script' && script === name);
         return objects.flatMap((object) => (object.name === name ? askedBy(object, guess) : []));
       });
-    // No service is proposed for a check that wants it not to run.
+    // A check with `reverse` favours nodes where the service is down, so no service is suggested for it.
     if (!asked || own.some(({ reverse }) => reverse)) return [];
     const isCounted = asked.isWhole && hasOneWeight({ group, effects: own });
     return [{ ...asked, group, role: isCounted ? 'counted' : 'asked besides', effects: own }];
   });
 }
 
-/** The service that a check tests, alone or among other things. */
+/** Finds the service that a check tests. `isWhole` in the result is true if the check tests nothing else. */
 function askedBy(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
   const whole = guess?.unit ?? findAskedUnit(check);
   const text = check.argv.join(' ');
@@ -97,11 +100,9 @@ function startsOf(group: MovingGroup): Mention[] {
 const width = 100;
 
 /**
- * A draft of kp2pcm.yaml from the configurations: the known addresses of the nodes, and as proposals after a `#` a fencing
- * device for each node and the services that scripts name. Without changes to it, the translation is the same as without
- * the file.
- *
- * @param settings those of the plan, which are proposed as they are; absent if there is none
+ * Generates a draft of kp2pcm.yaml. The draft sets the node addresses if they are known. Fence devices and the services
+ * found in scripts are suggested in commented-out lines, so the unedited draft does not change the translation.
+ * @param settings the cluster settings of the plan, which are suggested unchanged; absent if there is no plan
  */
 export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSettings): string {
   const sources = cluster.configurations.map(({ file }) => file).join(', ');
@@ -147,7 +148,7 @@ function proposal(lines: readonly string[]): string[] {
 }
 
 function nodesSection({ nodes }: FailoverCluster): string[] {
-  // Of all nodes or of none.
+  // Corosync uses addresses only if they are known for all nodes.
   const isKnown = nodes.every(({ addresses }) => addresses.length > 0);
   const head = isKnown
     ? 'The addresses that Corosync uses. These are the addresses from which the nodes send their VRRP advertisements. For a second Corosync link, add a second address to each node.'
@@ -200,7 +201,7 @@ function servicesSection(
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
-  // A group may also move only routes.
+  // A group may have routes but no VIP, so prefer a group with a VIP for the example.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
   // A node has one NFS server. If several instances use it, it runs as a clone.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
@@ -254,7 +255,7 @@ function drbdSection(storage: readonly GroupStorage[]): string[] {
   ];
 }
 
-/** A name that no instance and no other service has. */
+/** Returns a service name that no instance or other service uses yet, and marks it as taken. */
 function freeName(wanted: string, taken: Set<string>): string {
   let id = wanted;
   for (let number = 2; taken.has(id.toLowerCase()); number++) id = `${wanted}-${number}`;
@@ -266,14 +267,14 @@ function serviceLines(unit: string, mentions: readonly Mention[], taken: Set<str
   const having = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
   const starting = new Set(having('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
-  // The script files of a group that checks it.
+  // If no known command starts the service, a notify script file of a group that checks the service might start it.
   const hiding = mentions.find(({ group }) => starting.size === 0 && scriptFilesOf(group).length > 0)?.group;
   const needed = [...groupedBy(having('counted'), ({ group }) => group)].map(
     ([{ source }, own]) =>
       `      ${quoteYaml(source.name)}: ${togetherOf(own.flatMap(({ effects }) => effects))}`,
   );
   const commands = [...groupedBy(mentions, ({ text }) => text).values()];
-  // A valid name of a resource.
+  // The unit name is converted into a valid Pacemaker resource ID.
   const name = unit.replace(/[^A-Za-z0-9_.-]/g, '-').replace(/^(?![A-Za-z_])/, 's-');
   return [
     ...prose(

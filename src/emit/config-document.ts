@@ -26,16 +26,18 @@ import type { Setting } from '../keepalived/words/reading-log.ts';
 import { trackedByInstance } from '../mapping/model/tracking.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 
-/** How a value stands in the document: null for none, an address in one form, all else as it is. */
+/**
+ * The JSON type of a value: undefined becomes null, an IP address becomes a string, and everything else is unchanged.
+ */
 type Shown<T> = T extends undefined ? null : T extends IpAddress ? string : T;
 
-/** Some fields of a thing, in this order, as the document has them. */
+/** Copies the named fields of an object in the given order, and converts each value to its JSON form. */
 function shown<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
   const entries = fields.map((field) => [field, shownValue(thing[field])]);
   return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
 }
 
-/** The same for fields that are settings. */
+/** Copies the values of the named `Setting` fields of an object, and converts each value to its JSON form. */
 function settings<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   thing: T,
   ...fields: readonly Field[]
@@ -53,14 +55,14 @@ export function addressText(address: IpAddress | undefined): string | null {
   return address ? formatIpAddress(address.family, address.value) : null;
 }
 
-/** ADDRESS/LENGTH, `0.0.0.0/0` and `::/0` for everything. */
+/** Formats a network as ADDRESS/LENGTH. The default network is written as `0.0.0.0/0` or `::/0`. */
 function networkText(network: Network | undefined): string | null {
   if (!network) return null;
   const { family, address, prefixLength } = network;
   return `${formatIpAddress(family, address?.value ?? 0n)}/${prefixLength}`;
 }
 
-/** A command, and who runs it if the file says so. */
+/** Converts a command to JSON, with its user and group if the configuration sets them. */
 function commandOf({ argv, user }: Pick<NotifyScript, 'argv' | 'user'>) {
   return { argv, ...userOf(user) };
 }
@@ -132,11 +134,11 @@ function rangeOf(range: NumberRange | undefined) {
   return range ? { first: range.low, last: range.high } : null;
 }
 
-/** A virtual server as Keepalived uses it, inheritance done. */
+/** Converts a virtual server to JSON, with inherited settings already resolved. */
 export function virtualServerOf(server: VirtualServer) {
   const { service, quorumUp, quorumDown, sorryServer } = server;
   return {
-    // What clients address: an address with its port, a firewall mark, or a group of these.
+    // Clients reach the service through one of these: an address and port, a firewall mark, or a virtual server group.
     address: service.kind === 'address' ? addressText(service.address) : null,
     port: service.kind === 'address' ? service.port : null,
     fwmark: service.kind === 'fwmark' ? service.mark : null,
@@ -193,8 +195,8 @@ function realServerOf(server: VirtualServer['realServers'][number]) {
 }
 
 /**
- * A checker: what all have, and the fields of its kind. All are literals: TypeScript then lets a reader ask for a field
- * before it knows the kind.
+ * Converts an LVS checker to JSON. Every branch returns an object literal, because TypeScript then lets callers access
+ * a field without first narrowing by kind.
  */
 function checkerOf(checker: Checker) {
   switch (checker.kind) {
@@ -259,7 +261,7 @@ function instanceOf(
   syncGroups: readonly SyncGroup[],
   made: MadeInterface | undefined,
 ) {
-  // The first group that names an instance has it.
+  // If several sync groups list an instance, it belongs to the first one.
   const group = syncGroups.find(({ members }) => members.includes(instance.name));
   const { virtualInterface, virtualRouterId, announcement } = instance;
   const device = instance.interface.value ?? null;
@@ -316,7 +318,7 @@ function syncGroupOf(group: SyncGroup) {
   };
 }
 
-/** What an address has wherever it stands. */
+/** Converts the fields that virtual and static addresses have in common to JSON. */
 function addressOf(held: VirtualAddress, defaultInterface: string | null) {
   return {
     ...shown(held, 'address', 'prefixLength'),
@@ -344,16 +346,22 @@ function notifyScriptOf(script: NotifyScript) {
   return { event: script.event, ...commandOf(script) };
 }
 
-/** The version of the JSON shape. Fields may be added under one number; a change of meaning takes the next. */
+/**
+ * The version of the `--emit config` format. Adding a field keeps the version, but changing the meaning of a field
+ * needs a new one.
+ */
 export const configFormat = 'kp2pcm.config/1';
 
-/** What was understood of each node, as docs/config-format.md has it. Every field is always there; null is «none». */
+/**
+ * The parsed configuration of every node, as docs/config-format.md describes it. Every field is always present, and
+ * null means that it is not set.
+ */
 export interface ConfigDocument {
   readonly format: typeof configFormat;
   readonly nodes: readonly ReturnType<typeof nodeOf>[];
 }
 
-/** A node's configuration and what there was to say while it was read. */
+/** A node's configuration, together with the messages that were reported while reading it. */
 interface DescribedNode {
   readonly configuration: NodeConfiguration;
   readonly diagnostics: readonly Diagnostic[];
@@ -364,7 +372,7 @@ export function configDocument(nodes: readonly DescribedNode[]): ConfigDocument 
   return { format: configFormat, nodes: nodes.map(nodeOf) };
 }
 
-/** The document as JSON with a final newline. */
+/** Formats the configuration document as JSON with a final newline. */
 export function emitConfig(document: ConfigDocument): string {
   return visibleJson(document);
 }

@@ -27,8 +27,8 @@ import { wrapText } from './escaped-text.ts';
 const columns = 92;
 
 /**
- * All that the tables know of the keywords of one name: a page each, in lines of at most 92 characters. Blocks in which a
- * keyword is the same share a page.
+ * Renders the `kp2pcm explain` pages for a keyword, one for each block in which it can appear. Blocks in which the
+ * keyword has the same meaning share a page.
  */
 export function keywordPages(placed: readonly PlacedKeyword[]): string {
   const pages = placed.map(({ path, spec }) => {
@@ -44,7 +44,7 @@ export function keywordPages(placed: readonly PlacedKeyword[]): string {
   );
 }
 
-/** What a word of an entry means in each list that knows it. */
+/** Renders the `kp2pcm explain` pages for an option of a list entry, such as `brd`, in each list that accepts it. */
 export function tokenPages(word: string, lists: readonly PlacedKeyword[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
     const found = spec.entry && findToken(entryShapes[spec.entry], word);
@@ -94,7 +94,7 @@ function facts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
   );
 }
 
-/** The keywords of a block, or the words of an entry. */
+/** Returns the lines that describe what a block may contain: its keywords, or the options of its entries. */
 function inside({ children, entry, body }: DirectiveSpec): string[] {
   if (children) return ['', 'Contains:', ...indented(children.map(({ keyword }) => keyword).join(' '))];
   if (entry) return ['', ...entryLines(entryShapes[entry])];
@@ -123,22 +123,22 @@ function inPacemaker(path: readonly string[], { until }: DirectiveSpec): string[
   return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => indented(text))];
 }
 
-/** The keywords that `priority` or `vrrp_instance/priority` means: in every block that knows it. */
+/** Finds the keywords whose path ends with the given word, such as `priority` or `vrrp_instance/priority`. */
 export function findKeywords(word: string): PlacedKeyword[] {
   return placedKeywords().filter(({ path }) => `/${path.join('/')}`.endsWith(`/${word}`));
 }
 
-/** The lists whose lines know a word, such as `brd`: virtual_ipaddress and others. */
+/** Finds the list keywords whose entries accept an option. For example, virtual_ipaddress accepts `brd`. */
 export function listsKnowing(word: string): PlacedKeyword[] {
   return placedKeywords().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
 }
 
-/** A word of a list that is written with a dash, such as `-nodad`, for one without it. */
+/** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
 export function suggestOption(word: string): string | undefined {
   return listsKnowing(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
-/** What a word that is no keyword may have meant, by its path; nothing where no keyword is near. */
+/** Suggests the paths of keywords that resemble an unknown word. The list is empty if no keyword is similar. */
 export function suggestKeywords(word: string): readonly string[] {
   const parts = word.split('/');
   const last = parts.at(-1) ?? '';
@@ -148,14 +148,15 @@ export function suggestKeywords(word: string): readonly string[] {
   const homes = suggestElsewhere(last);
   if (homes.length > 0)
     return homes.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // Names that the manual prints and no parser knew are far from what they mean.
+  // Some names in Keepalived's manual were never accepted by its parser and look unlike the real keyword, so every
+  // block is asked for a suggestion.
   return placedKeywords().flatMap(({ path, spec }) => {
     const meant = spec.children && suggestKeyword(last, spec.children);
     return meant === undefined ? [] : [[...path, meant].join('/')];
   });
 }
 
-/** The table that a path's keyword stands in. */
+/** Returns the keyword table of the block that contains the last keyword of a path. */
 function tableAround(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)

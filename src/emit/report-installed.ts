@@ -6,7 +6,7 @@ import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan
 import { corosyncLinks } from './commands.ts';
 import { listOf } from './report-instances.ts';
 
-/** For each rule that may need an agent of kp2pcm: what the agent does, and how a cluster does without it. */
+/** For each mapping rule that may need a kp2pcm resource agent: what the agent does, and how the user can avoid it. */
 const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
   'virtual-address': [
     'manages a VIP with an option that IPaddr2 does not support',
@@ -52,7 +52,7 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   vmac: ['creates an interface with a virtual MAC address', 'Run kp2pcm without `--vmac macvlan`.'],
 };
 
-/** In the fast profile these rules use an agent of kp2pcm even where the distribution has one. */
+/** In the fast profile, these mapping rules use a kp2pcm agent even though the distribution has a suitable one. */
 const fastUses: Readonly<Record<string, string>> = {
   'virtual-address': 'manages VIPs',
   'virtual-route': 'adds routes',
@@ -66,7 +66,7 @@ function describeUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | unde
   return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
 }
 
-/** The agents of kp2pcm that the plan uses, each with the lines that need it. */
+/** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
 function reportOwnAgents(plan: Plan) {
   const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
   const paths = new Map(plan.fates.map((fate) => [lineOf(fate), fate.path]));
@@ -80,16 +80,16 @@ function reportOwnAgents(plan: Plan) {
   return [...rows.values()].map((alike) => {
     const [{ resource, does, without }] = alike;
     const own = alike.flatMap((use) => use.resource.origin.from);
-    // An instance without notify scripts needs the notify agent only for a FIFO.
+    // An instance without notify scripts uses the notify agent only to write to a FIFO, so the FIFO's lines are shown.
     const places = (own.length > 0 ? own : fifoLines).map(lineOf);
-    // Nodes usually have the same directive, and the first file is enough to find it.
+    // All nodes usually have the same directive, so only its first location is shown.
     const directives = groupedBy(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
     return { agent: resource.agent, does, without, lines: listOf(lines) };
   });
 }
 
-/** Processes that run for the cluster besides Corosync, Pacemaker and pcsd. */
+/** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
 function reportResidents(plan: Plan): string[] {
   const { primitives } = contentsOf(plan);
   const hasReader = primitives.some(
@@ -109,7 +109,7 @@ function reportResidents(plan: Plan): string[] {
   ];
 }
 
-/** The fields of the report's section about what the migration does to the nodes. */
+/** Returns the data for the "What changes on the nodes" section of the report. */
 export function reportInstalled(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const assign = ([name, value]: readonly string[]) => `\`${name}=${value}\``;

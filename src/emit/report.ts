@@ -44,7 +44,7 @@ import { explainQuorum, minorityInWords } from './report-quorum.ts';
 import { requiredBy } from './script-needs.ts';
 import { isAgent } from './script-page.ts';
 
-/** For the section about IPVS; null if no node balances services. */
+/** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
 function reportBalancing({ balancers = [], fates, instances }: Plan) {
   const [first] = balancers;
   if (!first) return null;
@@ -60,13 +60,16 @@ function reportBalancing({ balancers = [], fates, instances }: Plan) {
   };
 }
 
-/** Where the secrets come from, each once; empty without secrets. */
+/** Lists the files and environment variables from which the secrets are read. Returns '' if the plan has no secrets. */
 function secretSources({ secrets }: Plan): string {
   const sources = secrets.map(({ kind, source }) => `the ${kind === 'file' ? kind : 'variable'} ${source}`);
   return [...new Set(sources)].join(', ');
 }
 
-/** Debian's names, and those that differ on RHEL and its relatives: what templates/scripts/needs.sh installs. */
+/**
+ * Lists the packages that templates/scripts/needs.sh installs, by their Debian names, plus the names that differ on
+ * RHEL.
+ */
 function packagesInWords(plan: Plan): string {
   const needed = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
   const further = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
@@ -76,7 +79,7 @@ function packagesInWords(plan: Plan): string {
   return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
 }
 
-/** How Corosync reaches the nodes: by the addresses that are known, or by their names. */
+/** Describes how Corosync reaches each node: by a known IP address or by the node name. */
 function reachInWords(nodes: Plan['nodes']): string {
   const known = nodes.filter(({ addresses }) => addresses.length > 0);
   const named = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
@@ -90,7 +93,10 @@ function reachInWords(nodes: Plan['nodes']): string {
   ].join(' ');
 }
 
-/** The node with most of the addresses: what happens to them there needs no ssh. */
+/**
+ * Returns the node that normally holds the most VIPs. The scripts should run there, so that they handle those VIPs
+ * without SSH.
+ */
 function nodeToRunOn(plan: Plan): string {
   const { nodes, instances } = plan;
   const held = (name: string) =>
@@ -102,7 +108,10 @@ function nodeToRunOn(plan: Plan): string {
   return first?.name ?? '';
 }
 
-/** Services that --manage-services would add to groups instead of notify scripts, with the id of the scripts' agent. */
+/**
+ * Lists the services that --manage-services would let Pacemaker run instead of notify scripts. Each entry has the ID of
+ * the notify resource that the service would replace.
+ */
 function reportServiceOffers(plan: Plan) {
   const { primitives, primitive, notifiers } = contentsOf(plan);
   const configured = plan.nodes.filter(({ file }) => file !== undefined);
@@ -111,7 +120,7 @@ function reportServiceOffers(plan: Plan) {
     nodes: configured.map(({ name }) => commandsOn(name, agent)),
   }));
   const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
-  // A check that stays may depend on the service: then the scripts stay too.
+  // A health check that is not replaced may depend on the service. In that case the notify scripts are kept too.
   const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
   const waiting = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
@@ -126,19 +135,20 @@ function reportServiceOffers(plan: Plan) {
   );
 }
 
-/** MIGRATION.md: what somebody signs before the scripts are run. */
+/** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
 export function emitReport(plan: Plan): Artefact {
   const text = renderTemplate('MIGRATION.md', shownWith(ownScript(plan), reportView(plan)));
-  // An omitted section leaves its blank lines; no text of the configuration contains a line feed here.
+  // An omitted section leaves extra blank lines. Collapsing them is safe, because line feeds in configuration values
+  // have already been escaped.
   return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
 }
 
-/** plan.json: the whole plan for machines, in the versioned shape of its types. */
+/** Renders plan.json, the machine-readable form of the whole plan. */
 export function emitPlan(plan: Plan): Artefact {
   return { name: 'plan.json', text: visibleJson(plan), executable: false };
 }
 
-/** The fields of MIGRATION.md.hbs and its partials; every field always exists. */
+/** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
 function reportView(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
   const notifyScripts = reportNotifyScripts(plan);
@@ -161,7 +171,9 @@ function reportView(plan: Plan) {
     runsOn: nodeToRunOn(plan),
     secretSources: secretSources(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
-    /** A sentence; empty where the layout has no name. */
+    /**
+     * A sentence that names the cluster layout, such as active/passive. It is empty if the layout has no common name.
+     */
     shape: clusterShape(plan),
     drawing,
     signs: signsIn(drawing),
@@ -190,7 +202,7 @@ function reportView(plan: Plan) {
   };
 }
 
-/** What only a person can do or decide. */
+/** Collects the decisions and manual tasks that the report lists for the administrator. */
 function decisions(plan: Plan) {
   const steps = (when: ManualStep['when']) =>
     plan.manualSteps
@@ -198,7 +210,7 @@ function decisions(plan: Plan) {
       .map(({ title, instruction, from }) => ({ title, instruction, places: filesInWords(from) }));
   const manual = groupFates(manualFatesWithoutStep(plan), 'manual');
   const stepsAfter = steps('after');
-  /** What --manage-services would make of checks, and of notify scripts. */
+  /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
   const offers = [
     ...(plan.offers ?? []).map(({ check, agent, host }) => ({
       id: check,
@@ -219,7 +231,7 @@ function decisions(plan: Plan) {
     faults.length + manual.length + stepsAfter.length + offers.length + unstopped.length === 0;
   return {
     stepsBefore: steps('before'),
-    /** What is wrong with the failover of today. */
+    /** Problems that the existing Keepalived setup already has. */
     faults,
     minority,
     unstopped,
@@ -242,14 +254,20 @@ function quorumAndFencing(plan: Plan) {
   };
 }
 
-/** The fates of keywords name an example of a script: here it becomes one of this configuration. */
+/**
+ * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
+ * this configuration.
+ */
 function ownScript({ scripts = [] }: Plan): (text: string) => string {
   const own = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (own === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => own);
 }
 
-/** The report is read in terminals too: no text of the configuration may contain control characters for one. */
+/**
+ * Applies a text replacement to every string in a nested value, and escapes control characters. The escaping matters
+ * because the report is also read in terminals.
+ */
 function shownWith<T>(named: (text: string) => string, value: T): T {
   if (typeof value === 'string') return visibleLine(named(value)) as T;
   if (Array.isArray(value)) return value.map((item) => shownWith(named, item)) as T;

@@ -12,7 +12,9 @@ import { needsOf } from './script-needs.ts';
 
 const width = 112;
 
-/** The first page of the scripts: all that is particular to a plan, as the templates lay it out. */
+/**
+ * Builds the template data for the first page of the scripts, which contains everything that is specific to the plan.
+ */
 export function planPage(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const word = nodeWords(nodes);
@@ -33,18 +35,18 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
     tokenMs: `${cluster.tokenMs}`,
     failover: secondsInWords(cluster.failoverMs),
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
-    /** The line of versions whose syntax the commands have; null if all lines take them. */
+    /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
     clusterCommands: viewOf(commands.filter(({ step }) => step === 'cluster')),
     planCommands: viewOf(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(breakCommand),
     literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
-    /** Files for the nodes: those of the plan, and agents, which are the same for all plans. */
+    /** The plan-specific files to install on the nodes. Agents are excluded, because they go below the first page. */
     files: files
       .filter((file) => !isAgent(file))
       .map(({ node, ...file }) => ({
         ...file,
-        /** The one node that gets it; null: all do. */
+        /** The only node that gets the file, or null if all nodes get it. */
         node: node === undefined ? null : word(node),
         why: visibleLine(file.why),
       })),
@@ -55,7 +57,10 @@ export function isAgent({ content }: Pick<PlanFile, 'content'>): boolean {
   return Object.values(agentText).some((text) => text === content);
 }
 
-/** Commands as lines, each section with its heading. */
+/**
+ * Lays out commands for a template: the arguments are split into lines, and each block of commands gets its heading as
+ * a comment.
+ */
 export function viewOf(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
     isFirst: index === 0,
@@ -64,9 +69,9 @@ export function viewOf(commands: readonly ScriptCommand[]) {
   }));
 }
 
-/** Editable variables at the head of the scripts, for names that are assumed. */
+/** Returns the editable shell variables that hold the assumed node names at the top of the scripts. */
 export function nodeVariables({ nodes }: Plan) {
-  // shfmt aligns the comments of neighbouring lines.
+  // The variables are padded, because shfmt aligns the trailing comments of adjacent lines.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
   const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
@@ -85,7 +90,10 @@ export function nodeVariables({ nodes }: Plan) {
   });
 }
 
-/** For each assumed name: its variable, and a clue by which templates/scripts/assumed-names.sh recognises the node. */
+/**
+ * Returns the variable of each assumed node name, with an address or priority by which
+ * templates/scripts/assumed-names.sh can identify the node.
+ */
 function listAssumedNodes({ nodes, instances }: Plan): string[] {
   const [first] = instances;
   const [instance = ''] = first?.instances ?? [];
@@ -106,7 +114,9 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
   return kinds.length > 0 ? kinds.join(' and ') : 'no agents, and packages only with --install';
 }
 
-/** Explains how the location scores of the first group are made. Another priority does not change the text. */
+/**
+ * Explains how the location scores of the first group are calculated. The text does not change when a priority changes.
+ */
 function explainScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';
   const start = 'A score in "prefers NODE=SCORE" is the priority of that node in keepalived.conf';
@@ -122,7 +132,10 @@ function explainScores({ instances }: Plan): string {
   return `${start} plus ${added}: ${added + 150} stands for priority 150. The ${added} ${reason}. ${rule}`;
 }
 
-/** What an administrator has to accept or do before the first run, in a line or two each; MIGRATION.md has the rest. */
+/**
+ * Returns short notes on what the administrator must accept or do before running migrate.sh. MIGRATION.md has the
+ * details.
+ */
 function decisionsOf(plan: Plan): string[] {
   const { cluster, nodes, manualSteps } = plan;
   const before = manualSteps

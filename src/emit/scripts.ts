@@ -11,19 +11,21 @@ import { renderTemplate } from './render.ts';
 import { isAgent, planPage } from './script-page.ts';
 import { partsOf, type ScriptName, scriptNames } from './script-parts.ts';
 
-/** Next to the generated files, for sha256sum: `sha256sum -c kp2pcm.sha256` shows which of them were edited. */
+/**
+ * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
+ * edited.
+ */
 export const checksumsName = 'kp2pcm.sha256';
 
-/** What sha256sum prints of a text. */
+/** Returns the SHA-256 checksum of a text in hexadecimal, as sha256sum prints it. */
 export function checksumOf(text: string): string {
   return bytesToHex(sha256(utf8ToBytes(text)));
 }
 
 /**
- * The file of checksums. Its first line, a comment for sha256sum, has the release that writes the files, and its arguments.
- * The checksum of the script code is a comment of its own, so that 0.2.0 can still read the first line.
- *
- * @param given the arguments, if the same files can be read again
+ * Renders kp2pcm.sha256. Its first line is a comment with the kp2pcm version and the command line arguments. The
+ * checksum of the script code is on a second comment line, so that 0.2.0 can still parse the first.
+ * @param given the command line arguments; absent if the input files cannot be read again
  */
 export function checksumsFile(artefacts: readonly Artefact[], given?: readonly string[]): string {
   const words = given === undefined ? '' : ` ${visibleJson(given).replace(/\n */g, '')}`;
@@ -31,7 +33,7 @@ export function checksumsFile(artefacts: readonly Artefact[], given?: readonly s
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 
-/** The scripts of a plan, all four if not said otherwise, which carry its id and know of each other by it. */
+/** Renders the requested scripts of a plan, or all four by default. Each script contains the plan ID. */
 export function emitScripts(
   plan: Plan,
   names: readonly ScriptName[] = scriptNames,
@@ -52,7 +54,7 @@ export function emitScripts(
   });
 }
 
-/** A piece of a script below its first page, with its titles for the table of contents. */
+/** A section of a script below the first page, with its titles for the table of contents. */
 interface Section {
   readonly titles: readonly string[];
   readonly text: string;
@@ -75,7 +77,7 @@ function layOutScript(
   return { name, page: renderTemplate(name, view), parts, fixed };
 }
 
-/** What migrate.sh has after its own parts: the agents that it installs, and the scripts that it writes. */
+/** Returns the sections that only migrate.sh has: the agents that it installs, and the other scripts that it writes. */
 function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: readonly Script[]): Section[] {
   const agents = plan.files.filter(isAgent);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
@@ -85,7 +87,7 @@ function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: r
   ];
 }
 
-/** The function that installs the agents, each as it is. */
+/** Renders the shell function install_agents, which writes each agent from a here-document. */
 function installing(agents: readonly PlanFile[]): string {
   const end = 'KP2PCM_END_OF_FILE';
   const files = agents.map(
@@ -96,7 +98,10 @@ function installing(agents: readonly PlanFile[]): string {
 
 const sums = new Map<string, string>();
 
-/** The same few texts for all plans. */
+/**
+ * Returns the checksum of a text, with caching. The cache stays small, because most plans share the same fixed script
+ * parts.
+ */
 function sumOf(text: string): string {
   const sum = sums.get(text) ?? checksumOf(text);
   sums.set(text, sum);

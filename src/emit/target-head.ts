@@ -45,7 +45,8 @@ export function targetHead(
   const assumed = nodes.filter(({ variable }) => variable !== undefined).map(({ name }) => name);
   const areAssumed = assumed.length === 1 ? 'is an assumed name' : 'are assumed names';
   const fencing = properties.find(({ name }) => name === 'stonith-enabled');
-  const renamed = 'From Pacemaker 3.0.2 on, stonith-enabled is called fencing-enabled, and the old name causes a warning.';
+  const renamed =
+    'From Pacemaker 3.0.2 on, stonith-enabled is called fencing-enabled, and the old name causes a warning.';
   const places = secrets.map(({ placeholder, kind, source }) => `${placeholder}: ${kind} ${source}`);
   const following = (plan.followed ?? [])
     .flatMap((followed) => followingWords(followed, plan))

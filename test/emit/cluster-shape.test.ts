@@ -4,7 +4,11 @@ import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 it.each([
-  ['', '', 'The new cluster is N-to-1: a and b are active, and c is passive. When a failed node recovers, its resource groups fail back.'],
+  [
+    '',
+    '',
+    'The new cluster is N-to-1: a and b are active, and c is passive. When a failed node recovers, its resource groups fail back.',
+  ],
   [
     'nopreempt',
     'nopreempt',

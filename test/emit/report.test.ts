@@ -105,11 +105,15 @@ describe('where an instance runs', () => {
       { node: 'lb1', priority: 150, score: 1150 },
       { node: 'lb2', score: 1149 },
     ];
-    expect(withNodes(nodes)).toContain('runs on lb1 (priority 150). It fails over to lb2 (priority unknown). It');
+    expect(withNodes(nodes)).toContain(
+      'runs on lb1 (priority 150). It fails over to lb2 (priority unknown). It',
+    );
   });
 
   test('a node that may not hold it is never the one', () => {
-    expect(textOf(planNamed('three nodes'))).toMatch(/\*\*VI_web\*\* .*\. It never runs on \S+\. It does not fail back/);
+    expect(textOf(planNamed('three nodes'))).toMatch(
+      /\*\*VI_web\*\* .*\. It never runs on \S+\. It does not fail back/,
+    );
   });
 });
 
@@ -248,7 +252,9 @@ describe('quorum', () => {
     const said = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
     expect(textOf(three)).toContain(said);
     expect(textOf({ ...three, cluster: { ...three.cluster, quorumPolicy: 'freeze' } })).not.toContain(said);
-    expect(textOf({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain('needs a majority');
+    expect(textOf({ ...pair, cluster: { ...pair.cluster, quorumPolicy: 'stop' } })).not.toContain(
+      'needs a majority',
+    );
   });
 
   test('the policy of the plan is the one that is told', () => {
@@ -345,7 +351,9 @@ describe('the first page', () => {
       lb2: vrrpInstance({ addresses: ['192.0.2.5/24'] }) + vrrpInstance({ id: 2, addresses: ['fe80::5/64'] }),
     });
     expect(
-      addresses.filter((address) => firstPageOf(plan).includes(`exception is ${address.replace(/\/.*/, '')}: `)),
+      addresses.filter((address) =>
+        firstPageOf(plan).includes(`exception is ${address.replace(/\/.*/, '')}: `),
+      ),
     ).toEqual(['fe80::5/64']);
   });
 
@@ -374,7 +382,7 @@ describe('the first page', () => {
     const fence = { ...device, id: 'f', agent: 'stonith:fence_ipmilan' } as Plan['resources'][number];
     const text = firstPageOf({ ...pair, secrets, resources: [...pair.resources, fence] });
     expect(text).toContain(
-      'iputils-arping, bc, fence-agents (these are Debian\'s names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)',
+      "iputils-arping, bc, fence-agents (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra; RHEL uses iputils, fence-agents-all)",
     );
     expect(text).toContain('on lb1, in the file /root/ipmi.');
   });

@@ -50,7 +50,9 @@ describe('the report offers --manage-services for a check', () => {
     ['but not of what kp2pcm.yaml runs', both(configuration('hap')), own, []],
   ])('%s', (_, texts, options, offers) => {
     const { text } = emitReport(planNodes(texts, options).plan);
-    expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(offers);
+    expect([...text.matchAll(/^ {2}- (.* would replace check-.*)$/gm)].map(([, line]) => line)).toEqual(
+      offers,
+    );
 
     const managed = planNodes(texts, { ...options, manageServices: true }).plan;
     const checks = managed.resources.filter(({ id }) => /^check-(?:hap|gate)$/.test(id));

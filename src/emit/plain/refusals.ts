@@ -54,7 +54,11 @@ function findAddressObstacles(plan: Plan): Obstacle[] {
     if (Object.values(interfaces).includes('lo'))
       add(resource, `${address} on lo`, 'The plain rollback.sh uses lo to keep the VIPs up.');
     if ((sameAddress.get(address)?.length ?? 0) > 1)
-      add(resource, `${address} on several interfaces`, 'The plain scripts expect each VIP on only one interface.');
+      add(
+        resource,
+        `${address} on several interfaces`,
+        'The plain scripts expect each VIP on only one interface.',
+      );
   }
   for (const { id, agent } of primitives)
     if (agent === 'ocf:kp2pcm:vmac') add(id, `the virtual MAC address of ${id}`, virtualMac);
@@ -119,7 +123,8 @@ function findSettingObstacles(plan: Plan): Obstacle[] {
     )
     .map(({ origin }) => ({
       what: 'a tracked file with init_file overwrite',
-      reason: 'Its agent would start while Keepalived is still running, and would overwrite the value that decides where the VIPs run.',
+      reason:
+        'Its agent would start while Keepalived is still running, and would overwrite the value that decides where the VIPs run.',
       origin,
     }));
   return [...settings, ...overwrittenFiles];

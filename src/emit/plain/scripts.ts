@@ -81,7 +81,9 @@ function buildView(plan: Plan, pcs: PcsDialect) {
       isLiteral([scriptSearch, ...commands.planCommands.flatMap(({ lines }) => lines.flat())]),
     secrets: listSecretVariables(plan).map((secret) => ({
       ...secret,
-      missing: visibleLine(`the ${secret.isFile ? 'file' : 'variable'} ${secret.source} does not contain a secret.`),
+      missing: visibleLine(
+        `the ${secret.isFile ? 'file' : 'variable'} ${secret.source} does not contain a secret.`,
+      ),
     })),
     scriptSearch,
     questionSearch: searchScriptsCommand(plan, asksForKeepalived),
