@@ -125,28 +125,32 @@ describe('the links of the documents', () => {
 
 it('an example that adds an address to a group puts it before what reports that the addresses are up', () => {
   const commands = documents.flatMap((path) => [
-    ...read(path).matchAll(/`pcs resource create [^`]*:IPaddr2 [^`]*--group (\S+) ?([^`]*)`/g),
+    ...read(path).matchAll(/pcs resource create [^`\n]*:IPaddr2 [^`\n]*--group (\S+) ?([^`\n]*)/g),
   ]);
   expect(commands.map(([, , place]) => /^--after vip-[\d.]+$/.test(place ?? ''))).toEqual([true]);
 });
 
 it.each([
-  ['migration', 'a way to move that leaves nothing', /`pcs node standby lb1`.* leaves no constraint/],
+  ['operation', 'a way to move that leaves nothing', /leaves no constraint[\s\S]{1,30}pcs node standby lb1/],
   [
-    'migration',
+    'operation',
     'a move that ends, and holds until then',
-    /--move .*--lifetime=PT1H`.* fails its checks: for that hour/,
+    /--move .*--lifetime=PT1H[\s\S]*During that hour, a check with a weight cannot move the group/,
   ],
-  ['migration', 'what automatic upgrades do', /unattended-upgrades.* restart Corosync on all nodes/],
-  ['migration', 'the file for a new machine', /current plan was translated.* backup .* before the migration/],
-  ['migration', 'when the unit is not masked', /Nor is the unit masked while \S+scripts-before/],
+  ['operation', 'what automatic upgrades do', /unattended-upgrades.* restart Corosync on all nodes/],
+  ['operation', 'the file for a new machine', /translated the current plan.* backup .* before the migration/],
+  ['upgrading', 'when the unit is not masked', /does not mask the unit while \S+scripts-before/],
   [
-    'scripts',
+    'changes',
     'how links change in a running cluster',
-    /links stay as they are: `pcs cluster link add` and `pcs cluster link remove`/,
+    /links \| They never change.* `pcs cluster link add` and `pcs cluster link remove`/,
   ],
-  ['scripts', 'the constraints that a change removes', /groups are merged, is removed with a warning/],
-  ['database', 'the move of pcs 0.10', /`--master`, and `pcs resource clear /],
+  [
+    'changes',
+    'the constraints that a change removes',
+    /warns about both:[\s\S]*constraints on that resource are removed too.* groups are merged/,
+  ],
+  ['database', 'the move of pcs 0.10', /`--master`, and you must run `pcs resource clear /],
   ['ci', 'what the upload needs in a private repository', /^permissions:\n(?: .*\n)* {2}actions: read$/m],
   ['ci', 'the filter and the variable that a pull request needs', /`pr:NUMBER`[\s\S]*must not be protected/],
 ])('docs/%s.md names %s', (name, _, words) => {

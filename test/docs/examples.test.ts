@@ -1,0 +1,113 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
+import { readCompanion } from '../../src/companion/companion.ts';
+import { useWorkplace } from '../cli/cli-run.ts';
+
+// These tests run the examples of the manual with the configurations that the pages show.
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+const workplace = useWorkplace();
+
+function read(path: string): string {
+  return readFileSync(`${root}${path}`, 'utf8');
+}
+
+/** Returns the contents of the code blocks in these languages, without the indentation that they have in a list. */
+function findCodeBlocks(path: string, ...languages: string[]): string[] {
+  return [...read(path).matchAll(/^( *)```(\w*)\n([\s\S]*?)^\1```$/gm)]
+    .filter(([, , language = '']) => languages.includes(language))
+    .map(([, indentation, , text = '']) => text.replace(new RegExp(`^${indentation}`, 'gm'), ''));
+}
+
+/** Writes a MASTER's configuration and a matching one for the BACKUP, under all names that the manual uses. */
+function writePair(master: string): void {
+  const backup = master.replace('state MASTER', 'state BACKUP').replace(/priority \d+/, 'priority 90');
+  workplace.write({
+    'keepalived.conf': master,
+    'lb1.conf': master,
+    'lb2.conf': backup,
+    'lb1/etc/keepalived/keepalived.conf': master,
+    'lb2/etc/keepalived/keepalived.conf': backup,
+  });
+}
+
+const [firstPair = ''] = findCodeBlocks('docs/migration.md', 'text');
+const [haproxyPair = ''] = findCodeBlocks('docs/services.md', 'text');
+const translation = ['-o', 'migration/', 'lb1=lb1.conf', 'lb2=lb2.conf'];
+
+async function expectOutputBlock(path: string, name: string, output: string): Promise<void> {
+  const filled = fillMarkedBlocks(read(path), { [name]: `\`\`\`\n${output.trimEnd()}\n\`\`\`` });
+  await expect(filled).toMatchFileSnapshot(`${root}${path}`);
+}
+
+it('the README shows pcs commands that its configuration really becomes', async () => {
+  const [example = ''] = findCodeBlocks('README.md', 'text');
+  const rows = example.split('\n').slice(2);
+  const readColumn = (index: number) => rows.map((row) => row.split('|')[index] ?? '').join('\n');
+  const splitCommands = (text: string) =>
+    text
+      .replaceAll('\\\n', '')
+      .split('\n')
+      .map((line) => line.trim().replace(/ +/g, ' '))
+      .filter((line) => line.startsWith('pcs '));
+  writePair(readColumn(0));
+  const { stdout } = await workplace.kp2pcm(['--emit', 'pcs', 'lb1.conf', 'lb2.conf']);
+  const shown = splitCommands(readColumn(1));
+  expect(shown).toHaveLength(4);
+  expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
+});
+
+it('docs/migration.md shows the real output of the translation', async () => {
+  writePair(firstPair);
+  const { stdout, stderr } = await workplace.kp2pcm(translation);
+  await expectOutputBlock('docs/migration.md', 'translation', stdout + stderr);
+});
+
+it('docs/changes.md shows the real output of diff', async () => {
+  writePair(firstPair);
+  await workplace.kp2pcm(translation);
+  writePair(firstPair.replace(/ +192\.0\.2\.10\/24\n/, (line) => line + line.replace('.10', '.11')));
+  const { stdout } = await workplace.kp2pcm(['diff', 'migration/', 'lb1=lb1.conf,lb2=lb2.conf']);
+  await expectOutputBlock('docs/changes.md', 'diff', stdout);
+});
+
+it.each([
+  ['migration', firstPair],
+  ['services', haproxyPair],
+  ['fencing', firstPair],
+  ['changes', firstPair],
+  ['profiles', firstPair],
+  ['plain', firstPair],
+  ['upgrading', firstPair],
+])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
+  writePair(configuration);
+  if (page === 'fencing')
+    workplace.write({ 'kp2pcm.yaml': findCodeBlocks('docs/fencing.md', 'yaml').join('') });
+  await workplace.kp2pcm(translation);
+  // verify needs Pacemaker's tools, and an absolute path names a file on a node.
+  const commands = findCodeBlocks(`docs/${page}.md`, 'sh', 'console')
+    .flatMap((block) => [...block.matchAll(/^(?:\$ )?kp2pcm ([^>#\n]+)/gm)])
+    .map(([, words = '']) => words.trim())
+    .filter((command) => !/^(?:verify|\/)/.test(command));
+  expect(commands).not.toEqual([]);
+  for (const command of commands) {
+    const { exitCode } = await workplace.kp2pcm(command.split(' '));
+    expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
+  }
+});
+
+it.each(['companion', 'database', 'fencing', 'services'])(
+  'each kp2pcm.yaml in docs/%s.md is valid',
+  (page) => {
+    const files = findCodeBlocks(`docs/${page}.md`, 'yaml');
+    expect(files).not.toEqual([]);
+    expect(files.flatMap((text) => readCompanion(text, 'kp2pcm.yaml').diagnostics)).toEqual([]);
+  },
+);
+
+it('the README links to every page of the manual', () => {
+  const pages = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md'));
+  expect(pages.filter((name) => !read('README.md').includes(`](docs/${name})`))).toEqual([]);
+});
