@@ -234,7 +234,7 @@ function inspect(statements: readonly Statement[], diagnostics: Diagnostic[], is
     if (statement.kind === 'stray-block')
       say(parserFindings.strayOpen, {
         summary: 'this { has no keyword',
-        detail: 'Keepalived ignores it, and its } then closes the block around it.',
+        detail: 'Keepalived ignores the {. The matching } then closes the surrounding block.',
         at: statement.block.open,
         help: 'remove it, or put the keyword before it',
       });
@@ -249,7 +249,7 @@ function inspect(statements: readonly Statement[], diagnostics: Diagnostic[], is
     if (!block.close && !isExplained)
       say(parserFindings.unclosedBlock, {
         summary: 'the block that opens here is never closed',
-        detail: 'Keepalived reads it up to the end of the file.',
+        detail: 'Keepalived reads the rest of the file as part of this block.',
         at: block.open,
         help: 'add the missing } where the block should end',
       });
@@ -263,10 +263,10 @@ function closeMissingBefore({ before, open }: MissingClose): Diagnostic {
   const [first = '}', ...others] = open.map((head) => `${' '.repeat(head.span.column - 1)}}`);
   return report(parserFindings.unclosedBlock, {
     summary: `a } is missing before ${headOf(before)}`,
-    detail: `Keepalived reads the line as part of ${inner ? headOf(inner) : 'the block'}, and loses what belongs to it.`,
+    detail: `Keepalived reads the line as part of ${inner ? headOf(inner) : 'the block'}, so the line and its settings are lost.`,
     at: before.span,
     notes: inner && [{ text: `${headOf(inner)} begins here`, at: inner.span }],
-    help: 'put it before this line',
+    help: 'add the } before this line',
     suggestion: {
       at: { ...span, endLine: span.line, endColumn: span.column },
       text: `${[first.trimStart(), ...others].join('\n')}\n${' '.repeat(span.column - 1)}`,
@@ -284,7 +284,7 @@ function strayClose(at: Span, owner: Directive | undefined): Diagnostic {
   if (!owner || !early)
     return report(parserFindings.strayClose, {
       summary: 'this } closes nothing',
-      detail: 'Keepalived ignores it. Usually a block was closed too early.',
+      detail: 'Keepalived ignores the }. Usually this means that a block was closed too early.',
       at,
       help: 'remove it, or add the missing {',
     });
@@ -292,7 +292,7 @@ function strayClose(at: Span, owner: Directive | undefined): Diagnostic {
     summary: `this } ends ${headOf(owner)} too early`,
     detail: 'Keepalived ignores the lines after it, up to the next block.',
     at: early,
-    notes: [{ text: 'so this one closes nothing', at }],
+    notes: [{ text: 'as a result, this } closes nothing', at }],
     help: 'remove it',
     suggestion: { at: early, text: '' },
   });

@@ -54,10 +54,10 @@ function headLines({ text, block }: Directive, escapes: boolean): string[] {
 /** A line with the backslashes before its `#` and `!` that the reader takes away. */
 function writable(text: string, escapes: boolean): string {
   if (/[ \t]\\$|\r$|\0/.test(text) || readersOwnLine.test(text))
-    throw new RangeError(`no line of a file says this: ${text}`);
+    throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
   return text.replace(commentSigns, (found) => {
     if (found !== '#' && found !== '!') return found;
-    if (!escapes) throw new RangeError(`no line of a file says this: ${text}`);
+    if (!escapes) throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
     return `\\${found}`;
   });
 }

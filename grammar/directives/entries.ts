@@ -39,36 +39,40 @@ export const entryShapes: Readonly<Record<EntryKind, EntryShape>> = {
   address: {
     form: '<ADDR>[/<PREFIX>] [OPTION]...',
     tokens: tokens`
-dev <IFNAME>: interface; Keepalived exits if it does not exist, unless dynamic_interfaces is set
-  | default: instance interface (VMAC if used); static: default_interface
-scope <NAME or 0..255>: address scope, by name or number; for IPv6 it is reported and ignored
+dev <IFNAME>: interface of the address; Keepalived exits if it does not exist, unless dynamic_interfaces is
+  set
+  | default: the interface of the instance, or its VMAC; default_interface for a static address
+scope <NAME or 0..255>: address scope, by name or number; Keepalived logs and ignores it for IPv6
   | default: global
-brd|broadcast <ADDR> | + | -: + sets all host bits, - clears them (prefix up to 30); IPv6: the entry is
-  dropped
+brd|broadcast <ADDR> | + | -: broadcast address; + sets all host bits and - clears them (for a prefix length
+  up to 30); an IPv6 entry with this option is dropped
   | default: none
-label <STRING up to 15>: IPv4 label; longer: the entry is dropped; IPv6: the label is ignored | default: none
-peer <ADDR>: other end of a point-to-point link, without prefix; the own prefix becomes 32 or 128
+label <STRING up to 15>: label of an IPv4 address; an entry with a longer label is dropped; ignored for IPv6
+  | default: none
+peer <ADDR>: other end of a point-to-point link, without a prefix length; the prefix length of the entry
+  becomes 32 or 128
   | since: 2.0.0
 home: home address of mobile IPv6 (IFA_F_HOMEADDRESS)
--nodad: do duplicate address detection, which Keepalived skips by default
-mngtmpaddr: the kernel makes temporary addresses of it (IFA_F_MANAGETEMPADDR)
-noprefixroute: no route to the subnet is made | since: 1.3.6
+-nodad: perform duplicate address detection, which Keepalived skips by default
+mngtmpaddr: the kernel derives temporary addresses from this address (IFA_F_MANAGETEMPADDR)
+noprefixroute: the kernel adds no route to the subnet | since: 1.3.6
 autojoin: join the multicast group of the address
 no_track: do not track the interface of this address | since: 2.0.3
 preferred_lft <UINT> | forever: how long the address is preferred as source
-  | default: IPv6: 0 (deprecated address) when prefix is 128, else forever; IPv4: kernel default
-track_group <NAME>: static_ipaddress only; needs dev or default_interface
+  | default: 0 (deprecated address) for an IPv6 /128, forever for other IPv6 addresses, the kernel's default for IPv4
+track_group <NAME>: the track_group that depends on this address; only in static_ipaddress; needs dev or
+  default_interface
 use_vmac: put this address on a VMAC interface; not in static_ipaddress | since: 2.2.0
 `,
     unknownWord: 'is ignored',
     notes:
-      'without a prefix length it is 32 or 128; a netmask is rejected and gives the same; a word as prefix length gives 0',
+      'the default prefix length is 32 or 128; a netmask is rejected and the default is used; a prefix length that is not a number is read as 0',
   },
   route: {
     form: '[to|TYPE] <DST> [OPTION]...',
     tokens: [
       ...tokens`
-to <DST>: destination: ADDR[/PREFIX], or default, any, all; may be left out
+to <DST>: destination: ADDR[/PREFIX], or default, any, all; the word to is optional
 `,
       ...routeTypes.map((type) => ({
         words: [type],
@@ -76,14 +80,14 @@ to <DST>: destination: ADDR[/PREFIX], or default, any, all; may be left out
         meaning: 'type of the route, and its destination',
       })),
       ...tokens`
-inet: family; the word after it is lost (measured with 2.2.7)
-inet6: family; the word after it is lost (measured with 2.2.7)
-src <ADDR>: preferred source, without prefix
+inet: address family; Keepalived skips the next word (measured with 2.2.7)
+inet6: address family; Keepalived skips the next word (measured with 2.2.7)
+src <ADDR>: preferred source address, without a prefix length
 via|gw [inet|inet6] <ADDR>: gateway; gw is an old spelling
 from <ADDR/PREFIX>: source selector, IPv6 only
 tos|dsfield <NAME|NUM>: type of service
 table <NAME|NUM>: routing table
-protocol <NAME|NUM>: who made the route; always keepalived (18) when tracked
+protocol <NAME|NUM>: origin of the route; always keepalived (18) for a tracked route
 scope <NAME|NUM>: scope of the route
 metric|priority|preference <UINT>: metric; the lowest wins
 dev|oif <IFNAME>: interface
@@ -93,46 +97,48 @@ vrf <NAME>: use the table of a VRF
 expires <SECONDS>: lifetime, IPv6 only
 pref low|medium|high|<NUM>: router preference, IPv6 only
 realms [FROM/]TO: realms, IPv4 only
-mtu [lock] <UINT>: largest packet
+mtu [lock] <UINT>: maximum packet size
 hoplimit <0..255>: hop limit of packets
 advmss [lock] <UINT>: advertised segment size
-rtt [lock] <TIME>: first estimate of the round trip time
-rttvar [lock] <TIME>: first estimate of its variance
+rtt [lock] <TIME>: initial estimate of the round trip time
+rttvar [lock] <TIME>: initial estimate of the variance of the round trip time
 reordering [lock] <UINT>: how much reordering is not treated as loss
-window <UINT>: largest window
-cwnd [lock] <UINT>: largest congestion window
-ssthresh [lock] <UINT>: first slow start threshold
-rto_min [lock] <TIME>: smallest retransmission timeout
-initcwnd <UINT>: first congestion window
-initrwnd <UINT>: first receive window
+window <UINT>: maximum TCP window
+cwnd [lock] <UINT>: maximum congestion window
+ssthresh [lock] <UINT>: initial slow start threshold
+rto_min [lock] <TIME>: minimum retransmission timeout
+initcwnd <UINT>: initial congestion window
+initrwnd <UINT>: initial receive window
 features ecn: features of the destination
-quickack 0|1: acknowledge at once
+quickack 0|1: send TCP acknowledgements without delay
 congctl [lock] <NAME>: congestion control
 ttl-propagate enabled|disabled: copy the TTL into MPLS
 fastopen_no_cookie 0|1: TCP fast open without a cookie
 add: insert as \`ip route add\` does | since: 2.2.3
-prepend: insert before the others, the default | since: 2.2.3
-append: insert after the others | since: 2.2.3
+prepend: insert before other routes to the same destination; this is the default | since: 2.2.3
+append: insert after other routes to the same destination | since: 2.2.3
 or <ADDR>: old spelling of a second nexthop
 nexthop [via [inet|inet6] ADDR] [dev IF] [weight 1..256] [onlink] [encap ...] [realms ...]: one of several
   gateways; may be repeated, must come last
 no_track: do not track the interface and the route | since: 2.0.3
-track_group <NAME>: static_routes only; needs dev
+track_group <NAME>: the track_group that depends on this route; only in static_routes; needs dev
 `,
     ],
     unknownWord: 'is the destination',
-    notes: 'a destination that does not parse drops the route; default6 is an old spelling of inet6 default',
+    notes:
+      'Keepalived drops a route with an invalid destination; default6 is an old spelling of inet6 default',
   },
   rule: {
     form: '[SELECTOR]... ACTION',
     tokens: tokens`
-inet: family; the word after it is lost (measured with 2.2.7)
-inet6: family; the word after it is lost (measured with 2.2.7)
+inet: address family; Keepalived skips the next word (measured with 2.2.7)
+inet6: address family; Keepalived skips the next word (measured with 2.2.7)
 from <ADDR/PREFIX>|all|default|any: source
 to <ADDR/PREFIX>|all: destination
-table|lookup <NAME|NUM>: action: look the route up in this table, not 0
+table|lookup <NAME|NUM>: action: look up the route in this table, which must not be 0
 not: invert the selectors
-preference|order|priority <UINT>: place among the rules; without it counts down from 16384, with an error
+preference|order|priority <UINT>: position among the rules; without it, Keepalived logs an error and counts
+  down from 16384
 tos|dsfield <NAME|NUM>: type of service
 fwmark <NUM>[/<MASK>]: firewall mark; 0x is allowed
 realms [FROM/]TO: realms; IPv4 and table only
@@ -141,17 +147,17 @@ suppress_ifgroup|sup_group <GROUP>: ignore routes to this interface group
 dev|iif <IFNAME>: interface of incoming packets
 oif <IFNAME>: interface of outgoing packets
 tunnel-id <UINT>: number of the tunnel
-uidrange <LOW>-<HIGH>: user numbers
-l3mdev: action: the table of the VRF
-protocol <0..255>: who made the rule; always keepalived when tracked
+uidrange <LOW>-<HIGH>: range of user IDs
+l3mdev: action: look up the route in the table of the VRF
+protocol <0..255>: origin of the rule; always keepalived for a tracked rule
 ipproto <NAME|NUM>: transport protocol
 sport <LOW>-<HIGH>: source ports; a single port is rejected and the selector dropped
 dport <LOW>-<HIGH>: destination ports; a single port is rejected and the selector dropped
 no_track: do not track the interface and the rule
-track_group <NAME>: static_rules only; needs dev
+track_group <NAME>: the track_group that depends on this rule; only in static_rules; needs dev
 goto <UINT>: action: continue at this preference, which must be larger than that of the rule
 type nop|blackhole|unreachable|prohibit: action by name
-nop: action: nothing
+nop: action: do nothing
 blackhole: action: drop without an answer
 unreachable: action: drop and answer unreachable
 prohibit: action: drop and answer prohibited
@@ -161,7 +167,7 @@ prohibit: action: drop and answer prohibited
   track: {
     form: '<NAME> [weight <INT> [reverse|noreverse]]',
     tokens: tokens`
-weight <INT>: weight of this object here, instead of its own; without a value the entry is dropped
+weight <INT>: overrides the weight in the object's definition; without a value, the entry is dropped
 reverse: treats success as failure and failure as success; only after weight | since: 2.0.18
 noreverse: cancels a reverse of the definition; only after weight, not for interfaces | since: 2.0.18
 `,
@@ -188,9 +194,9 @@ inet6: the mark is for IPv6
   linkbeat: {
     form: '<IFNAME> [MII|ETHTOOL|IOCTL]',
     tokens: tokens`
-MII: ask the MII registers
-ETHTOOL: ask through ethtool
-IOCTL: ask for the interface flags
+MII: read the link state from the MII registers
+ETHTOOL: read the link state through ethtool
+IOCTL: read the link state from the interface flags
 `,
     unknownWord: 'is ignored',
   },

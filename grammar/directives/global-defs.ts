@@ -2,12 +2,12 @@ import { keywords } from './spec.ts';
 
 /** Who is notified of changes, and how: mail, FIFOs, scripts, SNMP, D-Bus. */
 const notificationKeywords = keywords`
-router_id <STRING> | string | <=1.2.1 | Identification used in mail subjects and SNMP; no effect on VRRP.
-  | minArgs: 0 | default: host name
+router_id <STRING> | string | <=1.2.1 | Identifies the node in mail subjects and in SNMP. It has no effect on
+    VRRP. | minArgs: 0 | default: host name
 notification_email_from <ADDR> | string | <=1.2.1 | Sender of alert mail.
   | minArgs: 0 | default: user@host | notes: one word; quote a display name
-smtp_server <ADDR or HOST> [PORT] | addr | <=1.2.1 | Mail server that takes alert mail.
-  | default: none (no mail) | range: port default 25
+smtp_server <ADDR or HOST> [PORT] | addr | <=1.2.1 | Mail server for alert mail. | default: none (no mail)
+  | range: the default port is 25
 smtp_helo_name <NAME> | string | 1.2.20 | Name for the HELO greeting.
   | minArgs: 0 | default: local host name
 smtp_connect_timeout <UINT> | uint seconds | <=1.2.1 | Time allowed to connect to the mail server.
@@ -15,49 +15,54 @@ smtp_connect_timeout <UINT> | uint seconds | <=1.2.1 | Time allowed to connect t
 notification_email | words | <=1.2.1 | Recipients of alert mail.
   | default: empty | notes: every word in the block is one address
 smtp_alert | bool | 2.0.0 | Default for all smtp_alert settings.
-  | default: unset (=> false, except real_server)
+  | default: unset, which means false except in a real_server
 smtp_alert_vrrp | bool | 2.0.0 | Default smtp_alert for VRRP objects. | default: unset
-smtp_alert_checker | bool | 2.0.0 | Default smtp_alert for virtual/real servers. | default: unset
-no_email_faults | flag | 2.0.0 | Do not mail FAULT transitions.
-no_checker_emails | bool | 2.0.0 | Mail only when a real server is added/removed, not per checker.
-checker_log_all_failures | bool | 2.0.11 | Log every checker failure, not only changes.
-rs_init_notifies | bool | 2.0.0 | Run real server notifies at start too.
-notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives VRRP and checker state lines.
-  | minArgs: 0 | default: none | repeat: first-wins
-notify_fifo_script | script | 1.3.6 | Program started to read notify_fifo.
-  | minArgs: 0 | notes: the FIFO path is appended as last argument
-vrrp_notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives VRRP state lines only.
+smtp_alert_checker | bool | 2.0.0 | Default smtp_alert for virtual and real servers. | default: unset
+no_email_faults | flag | 2.0.0 | Send no mail about transitions to FAULT.
+no_checker_emails | bool | 2.0.0 | Send mail only when a real server is added or removed, not for each health
+    check.
+checker_log_all_failures | bool | 2.0.11 | Log every failure of a health check, not only changes of its state.
+rs_init_notifies | bool | 2.0.0 | Also run the notify scripts of real servers when Keepalived starts.
+notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives the state changes of VRRP and of the
+    health checks. | minArgs: 0 | default: none | repeat: first-wins
+notify_fifo_script | script | 1.3.6 | Program started to read notify_fifo. | minArgs: 0
+  | notes: the path of the FIFO is appended as the last argument
+vrrp_notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives only the state changes of VRRP.
   | minArgs: 0 | default: none | repeat: first-wins
 vrrp_notify_fifo_script | script | 1.3.6 | Program started to read vrrp_notify_fifo. | minArgs: 0
 vrrp_notify_priority_changes | bool | 2.0.16 | Default notify_priority_changes.
 fifo_write_vrrp_states_on_reload | flag | 2.2.5 | Repeat all states on the FIFO after a reload.
-lvs_notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives checker state lines only.
-  | minArgs: 0 | default: none | repeat: first-wins
+lvs_notify_fifo <PATH> [USER [GROUP]] | path | 1.3.6 | FIFO that receives only the state changes of the health
+    checks. | minArgs: 0 | default: none | repeat: first-wins
 lvs_notify_fifo_script | script | 1.3.6 | Program started to read lvs_notify_fifo. | minArgs: 0
-startup_script | script | 2.1.0 | Command run by the parent before the children start. | minArgs: 0
+startup_script | script | 2.1.0 | Command that Keepalived runs before it starts its child processes.
+  | minArgs: 0
 startup_script_timeout <UINT> | uint seconds | 2.1.0 | Time allowed for startup_script.
   | minArgs: 0 | default: 10 | limits: 1..1000
-shutdown_script | script | 2.1.0 | Command run by the parent after the children stopped. | minArgs: 0
+shutdown_script | script | 2.1.0 | Command that Keepalived runs after its child processes have stopped.
+  | minArgs: 0
 shutdown_script_timeout <UINT> | uint seconds | 2.1.0 | Time allowed for shutdown_script.
   | minArgs: 0 | default: 10 | limits: 1..1000
-script_user <USER> [GROUP] | user | 1.3.0 | Default user/group for all scripts parsed after it.
-  | minArgs: 0
-  | default: keepalived_script if it exists, else Keepalived's own user (root); with script security a missing
-    keepalived_script is an error
-  | notes: resolved when parsed
-enable_script_security | flag | 1.3.0 | Refuse to run as root any script whose path is writable by non-root.
-use_symlink_paths | bool | 2.3.0 | Execute scripts by the configured path even where it goes through symlinks.
+script_user <USER> [GROUP] | user | 1.3.0 | Default user and group for all scripts that come later in the
+    file. | minArgs: 0
+  | default: keepalived_script if it exists, otherwise the user that runs Keepalived (root); with
+    enable_script_security, a missing keepalived_script is an error
+  | notes: Keepalived looks up the user when it reads the line
+enable_script_security | flag | 1.3.0 | Refuse to run a script as root if another user can write to any part
+    of its path.
+use_symlink_paths | bool | 2.3.0 | Execute scripts by the configured path even if that path contains symbolic
+    links.
 set_supplementary_groups | bool | >2.4.3 | Give scripts the supplementary groups of their user.
 snmp_socket <SOCKET> | string | 1.2.20 | AgentX master socket.
   | minArgs: 0 | default: unix:/var/agentx/master | repeat: first-wins | notes: not in every build
 enable_traps | flag | 1.2.5 | Send SNMP traps. | notes: not in every build
-enable_snmp_vrrp | flag | 2.0.0 | SNMP for Keepalived's own VRRP MIB. | notes: not in every build
+enable_snmp_vrrp | flag | 2.0.0 | Enable SNMP for Keepalived's own VRRP MIB. | notes: not in every build
 enable_snmp_keepalived | flag | 1.2.20 | Old spelling of enable_snmp_vrrp.
   | deprecated | aliasOf: enable_snmp_vrrp | notes: renamed in 2.0.0; not in every build
-enable_snmp_rfc | flag | 1.2.20 | SNMP for both standard VRRP MIBs. | notes: not in every build
-enable_snmp_rfcv2 | flag | 1.2.20 | SNMP for the VRRPv2 MIB (RFC 2787). | notes: not in every build
-enable_snmp_rfcv3 | flag | 1.2.20 | SNMP for the VRRPv3 MIB (RFC 6527). | notes: not in every build
-enable_snmp_checker | flag | 1.2.20 | SNMP for the checker MIB. | notes: not in every build
+enable_snmp_rfc | flag | 1.2.20 | Enable SNMP for both standard VRRP MIBs. | notes: not in every build
+enable_snmp_rfcv2 | flag | 1.2.20 | Enable SNMP for the VRRPv2 MIB (RFC 2787). | notes: not in every build
+enable_snmp_rfcv3 | flag | 1.2.20 | Enable SNMP for the VRRPv3 MIB (RFC 6527). | notes: not in every build
+enable_snmp_checker | flag | 1.2.20 | Enable SNMP for the checker MIB. | notes: not in every build
 snmp_vs_stats_update_interval <DECIMAL> | timer seconds | 2.3.0 | Minimum age of virtual server statistics for
   SNMP.
   | default: 5 | limits: 0.001..30
@@ -73,25 +78,24 @@ dbus_no_interface_name <NAME> | string | 2.3.0 | Name used on D-Bus for instance
 
 /** Defaults for all instances, and what VRRP does on the wire. */
 const vrrpDefaultKeywords = keywords`
-dynamic_interfaces [allow_if_changes] | flag | 2.0.0 | Accept interfaces that do not exist (yet). Without it
-  any unknown interface in VRRP configuration is fatal.
+dynamic_interfaces [allow_if_changes] | flag | 2.0.0 | Accept interfaces that do not exist yet. Without this,
+    Keepalived exits if VRRP uses an unknown interface.
 default_interface <IFNAME> | string | 1.2.24 | Interface used for static addresses without dev.
   | minArgs: 0 | default: eth0
-vrrp_startup_delay <DECIMAL> | timer seconds | 2.0.14 | Do not start VRRP elections before this long after
-  start.
-  | default: 0 | limits: 0.001..4294.967295 | notes: largest of this and vrrp_delay_after_boot wins
-vrrp_delay_after_boot <DECIMAL> | timer seconds | 2.4.0 | Do not start VRRP elections before this long after
-  the system booted.
-  | default: 0 | limits: 0.001..4294.967295
-vrrp_version <2 or 3> | enum | 1.2.20 | Default VRRP version of IPv4 instances (IPv6 always 3).
-  | default: 2 | limits: 2..3
+vrrp_startup_delay <DECIMAL> | timer seconds | 2.0.14 | Time to wait after Keepalived starts before VRRP
+    elections begin. | default: 0 | limits: 0.001..4294.967295
+  | notes: if vrrp_delay_after_boot is also set, the longer wait applies
+vrrp_delay_after_boot <DECIMAL> | timer seconds | 2.4.0 | Time to wait after the system boots before VRRP
+    elections begin. | default: 0 | limits: 0.001..4294.967295
+vrrp_version <2 or 3> | enum | 1.2.20 | Default VRRP version of IPv4 instances. IPv6 instances always use
+    version 3. | default: 2 | limits: 2..3
 vrrp_strict | bool | 1.2.20 | Default strict_mode.
-vrrp_down_timer_adverts <UINT> | uint | 2.2.3 | Default number of missed adverts before takeover.
+vrrp_down_timer_adverts <UINT> | uint | 2.2.3 | Default number of missed adverts before a backup takes over.
   | default: 3 | limits: 1..100
 vrrp_mcast_group4 <IPV4-MCAST> | addr | 1.2.10 | Multicast group for IPv4 instances. | default: 224.0.0.18
 vrrp_mcast_group6 <IPV6-MCAST> | addr | 1.2.10 | Multicast group for IPv6 instances. | default: ff02::12
 disable_local_igmp | flag | 2.2.0 | Stop the kernel sending IGMP reports for link-local multicast.
-  | notes: needs kernel sysctl
+  | notes: the kernel must have the sysctl for this
 v3_checksum_as_v2 | flag | 2.2.8 | Leave the pseudo header out of VRRPv3/IPv4 checksums (interoperability).
 vrrp_check_unicast_src | flag | 1.2.20 | Drop unicast adverts whose source is not a listed peer (all
   instances).
@@ -108,34 +112,33 @@ vrrp_garp_master_refresh <UINT> | uint seconds | 1.2.20 | Default garp_master_re
 vrrp_garp_master_refresh_repeat <UINT> | uint | 1.2.20 | Default garp_master_refresh_repeat.
   | default: 1 | limits: 1.. | range: 0 becomes 1
 vrrp_garp_lower_prio_delay <UINT> | uint seconds | 1.2.20 | Default garp_lower_prio_delay.
-  | default: = vrrp_garp_master_delay | limits: 0..4294
+  | default: same as vrrp_garp_master_delay | limits: 0..4294
 vrrp_garp_lower_prio_repeat <UINT> | uint | 1.2.20 | Default garp_lower_prio_repeat.
-  | default: = vrrp_garp_master_repeat | limits: 0..2147483647
-vrrp_garp_interval <DECIMAL> | timer seconds | 1.2.21 | Gap between gratuitous ARPs on an interface.
+  | default: same as vrrp_garp_master_repeat | limits: 0..2147483647
+vrrp_garp_interval <DECIMAL> | timer seconds | 1.2.21 | Time between gratuitous ARPs on an interface.
   | default: 0 | limits: 0.000001..4294.967295
-vrrp_gna_interval <DECIMAL> | timer seconds | 1.2.21 | Gap between unsolicited NAs on an interface.
-  | default: 0 | limits: 0.000001..4294.967295
-vrrp_min_garp | bool | 2.0.12 | Reduce GARP to one message, no delayed repeat (only where still at default).
-vrrp_garp_extra_if [all] <UINT> | tokens | 2.2.3 | Default garp_extra_if: period of gratuitous ARPs per VMAC
-  (all: any extra interface).
-  | default: 0 (off) | limits: 1..86400
+vrrp_gna_interval <DECIMAL> | timer seconds | 1.2.21 | Time between unsolicited neighbour advertisements on an
+    interface. | default: 0 | limits: 0.000001..4294.967295
+vrrp_min_garp | bool | 2.0.12 | Send one gratuitous ARP and no second burst. This changes only settings that
+    still have their defaults.
+vrrp_garp_extra_if [all] <UINT> | tokens | 2.2.3 | Default garp_extra_if: the interval of gratuitous ARPs on
+    each VMAC, or with all on every extra interface. | default: 0 (off) | limits: 1..86400
 vrrp_vmac_garp_intvl [all] <UINT> | tokens | 2.2.0 | Old spelling of vrrp_garp_extra_if.
   | deprecated | aliasOf: vrrp_garp_extra_if
 vmac_prefix <STRING> | string | 2.2.0 | Name prefix of VMAC interfaces. | default: vrrp | repeat: first-wins
-vmac_addr_prefix <STRING> | string | 2.2.0 | Name prefix of VMACs made for single addresses.
-  | default: = vmac_prefix | repeat: first-wins
-vrrp_iptables [IN-CHAIN [OUT-CHAIN]] | tokens | 1.2.20 | Use iptables for no_accept / VMAC rules.
-  | default: INPUT OUTPUT | range: chain < 28 chars
-  | notes: builds with nftables only switch nftables on instead, with a warning
+vmac_addr_prefix <STRING> | string | 2.2.0 | Name prefix of the VMAC interfaces of individual addresses.
+  | default: same as vmac_prefix | repeat: first-wins
+vrrp_iptables [IN-CHAIN [OUT-CHAIN]] | tokens | 1.2.20 | Use iptables for the firewall rules of no_accept and
+    of VMACs. | default: INPUT OUTPUT | range: a chain name has at most 27 characters
+  | notes: a build that has only nftables logs a warning and uses nftables instead
 vrrp_ipsets [SET [SET6 [SET-IF6 [SET-IGMP [SET-MLD [SET-ND]]]]]] | tokens | 1.2.20 | Names of ipsets used with
-  vrrp_iptables.
-  | default: keepalived...
-  | notes: no argument: do not use ipsets; builds without iptables do not know the keyword
-nftables [TABLE] | string | 2.0.11 | Use nftables for no_accept / VMAC rules.
+    vrrp_iptables. | default: keepalived...
+  | notes: without an argument, Keepalived uses no ipsets; builds without iptables do not know the keyword
+nftables [TABLE] | string | 2.0.11 | Use nftables for the firewall rules of no_accept and of VMACs.
   | default: keepalived | repeat: first-wins
 nftables_priority <INT> | int | 2.0.11 | Priority of the nftables base chains.
   | default: -1 | limits: -2147483648..2147483647
-nftables_ifindex | flag | 2.0.11 | Match on ifindex rather than name in nftables.
+nftables_ifindex | flag | 2.0.11 | Match interfaces by index instead of by name in nftables.
 nftables_counters | flag | 2.0.11 | Add counters to nftables rules.
 `;
 
@@ -143,14 +146,15 @@ nftables_counters | flag | 2.0.11 | Add counters to nftables rules.
 const lvsKeywords = keywords`
 lvs_timeouts [tcp N] [tcpfin N] [udp N] | tokens | 1.2.24 | Timeouts of IPVS connections.
   | default: kernel | limits: 0..2678400
-lvs_flush | flag | 1.2.23 | Remove all IPVS services at start.
-lvs_flush_on_stop [VS] | enum | 2.2.0 | Remove all IPVS services, or only the own ones, at stop.
-  | default: off | range: none or VS
+lvs_flush | flag | 1.2.23 | Remove all IPVS services when Keepalived starts.
+lvs_flush_on_stop [VS] | enum | 2.2.0 | Remove all IPVS services when Keepalived stops, or with VS only the
+    configured ones. | default: off | range: none or VS
 lvs_flush_onstop [VS] | enum | 2.0.15 | Old spelling of lvs_flush_on_stop.
   | default: off | deprecated | aliasOf: lvs_flush_on_stop
 lvs_sync_daemon <IFNAME> [inst NAME] [id 0..255] [maxlen 1..65507] [port 1..65535] [ttl 1..255] [group MCAST];
-  old: <IFNAME> <INSTANCE> [ID] | tokens | 1.2.20 | Run the IPVS sync daemon following a VRRP instance.
-  | minArgs: 0 | default: none | repeat: first-wins | notes: the form by position is deprecated
+    old: <IFNAME> <INSTANCE> [ID] | tokens | 1.2.20 | Run the IPVS sync daemon, which follows the state of a
+    VRRP instance. | minArgs: 0 | default: none | repeat: first-wins
+  | notes: the old form with positional arguments is deprecated
 nftables_ipvs [TABLE] | string | 2.2.2 | Name of the nftables table that maps virtual server groups to
   fwmarks.
   | default: keepalived_ipvs | repeat: first-wins
@@ -162,49 +166,51 @@ nftables_ipvs_start_fwmark <UINT> | uint | 2.2.2 | First fwmark to allocate for 
 
 /** How Keepalived and its children run: titles, scheduling, memory, buffers. */
 const processKeywords = keywords`
-process_names | flag | 2.0.16 | Name the children keepalived_vrrp, keepalived_lvs, keepalived_bfd.
-process_name <NAME> | string | 2.0.16 | Process title of the parent.
-  | default: none | range: max 15 chars, longer is truncated
-vrrp_process_name <NAME> | string | 2.0.16 | Process title of the VRRP child.
-  | default: none | range: max 15 chars
-checker_process_name <NAME> | string | 2.2.0 | Process title of the checker child.
-  | default: none | range: max 15 chars
-lvs_process_name <NAME> | string | 2.0.16 | Old spelling of checker_process_name.
-  | default: none | range: max 15 chars | deprecated | aliasOf: checker_process_name
-bfd_process_name <NAME> | string | 2.0.16 | Process title of the BFD child.
-  | default: none | range: max 15 chars
-max_auto_priority [INT] | int | 2.1.0 | Ceiling of the automatic real-time priority boost.
+process_names | flag | 2.0.16 | Name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd.
+process_name <NAME> | string | 2.0.16 | Process title of the parent process. | default: none
+  | range: at most 15 characters; a longer name is truncated
+vrrp_process_name <NAME> | string | 2.0.16 | Process title of the VRRP process. | default: none
+  | range: at most 15 characters
+checker_process_name <NAME> | string | 2.2.0 | Process title of the checker process. | default: none
+  | range: at most 15 characters
+lvs_process_name <NAME> | string | 2.0.16 | Old spelling of checker_process_name. | default: none
+  | range: at most 15 characters | deprecated | aliasOf: checker_process_name
+bfd_process_name <NAME> | string | 2.0.16 | Process title of the BFD process. | default: none
+  | range: at most 15 characters
+max_auto_priority [INT] | int | 2.1.0 | Upper limit for automatic increases of the real-time priority.
   | default: 0 (off); 99 when given with no value | limits: -1..99
-  | notes: Keepalived logs a notice where the keyword is missing
-min_auto_priority_delay <UINT> | uint microseconds | 2.1.0 | Lateness that triggers a priority boost.
-  | minArgs: 0 | default: 1000000 | limits: 1..10000000
-vrrp_priority <INT> | int | 1.2.20 | Nice value of the VRRP child. | minArgs: 0 | default: 0 | limits: -20..19
-vrrp_no_swap | flag | 1.2.20 | Lock the VRRP child in memory.
-vrrp_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the VRRP child.
-  | minArgs: 0 | default: 0 (off) | limits: 1..99 | range: what is outside is clamped
-vrrp_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the VRRP child.
-  | minArgs: 0 | default: none | range: 0..ncpu-1
-vrrp_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the VRRP child.
-  | default: 10000 | limits: 1..
+  | notes: Keepalived logs a notice if the keyword is missing
+min_auto_priority_delay <UINT> | uint microseconds | 2.1.0 | Scheduling delay that makes Keepalived increase
+    its real-time priority. | minArgs: 0 | default: 1000000 | limits: 1..10000000
+vrrp_priority <INT> | int | 1.2.20 | Nice value of the VRRP process. | minArgs: 0 | default: 0
+  | limits: -20..19
+vrrp_no_swap | flag | 1.2.20 | Lock the VRRP process in memory.
+vrrp_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the VRRP process. | minArgs: 0 | default: 0 (off)
+  | limits: 1..99 | range: a value outside the range is replaced by the nearest valid one
+vrrp_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the VRRP process. | minArgs: 0 | default: none
+  | range: 0..ncpu-1
+vrrp_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the VRRP process. | default: 10000
+  | limits: 1..
 vrrp_rlimit_rtime <UINT> | uint microseconds | 2.0.0 | Old spelling of vrrp_rlimit_rttime.
   | limits: 1.. | deprecated | aliasOf: vrrp_rlimit_rttime
-checker_priority <INT> | int | 1.2.20 | Nice value of the checker child.
-  | minArgs: 0 | default: 0 | limits: -20..19
-checker_no_swap | flag | 1.2.20 | Lock the checker child in memory.
-checker_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the checker child.
-  | minArgs: 0 | default: 0 (off) | limits: 1..99
-checker_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the checker child. | minArgs: 0 | default: none
-checker_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the checker child.
+checker_priority <INT> | int | 1.2.20 | Nice value of the checker process. | minArgs: 0 | default: 0
+  | limits: -20..19
+checker_no_swap | flag | 1.2.20 | Lock the checker process in memory.
+checker_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the checker process. | minArgs: 0
+  | default: 0 (off) | limits: 1..99
+checker_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the checker process. | minArgs: 0
+  | default: none
+checker_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the checker process.
   | default: 10000 | limits: 1..
 checker_rlimit_rtime <UINT> | uint microseconds | 2.0.0 | Old spelling of checker_rlimit_rttime.
   | limits: 1.. | deprecated | aliasOf: checker_rlimit_rttime
-bfd_priority <INT> | int | 2.0.0 | Nice value of the BFD child. | minArgs: 0 | default: 0 | limits: -20..19
-bfd_no_swap | flag | 2.0.0 | Lock the BFD child in memory.
-bfd_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the BFD child.
-  | minArgs: 0 | default: 0 (off) | limits: 1..99
-bfd_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the BFD child. | minArgs: 0 | default: none
-bfd_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the BFD child.
-  | default: 10000 | limits: 1..
+bfd_priority <INT> | int | 2.0.0 | Nice value of the BFD process. | minArgs: 0 | default: 0 | limits: -20..19
+bfd_no_swap | flag | 2.0.0 | Lock the BFD process in memory.
+bfd_rt_priority <INT> | int | 2.0.0 | SCHED_RR priority of the BFD process. | minArgs: 0 | default: 0 (off)
+  | limits: 1..99
+bfd_cpu_affinity <CPU>... | list | 2.0.17 | CPU pinning of the BFD process. | minArgs: 0 | default: none
+bfd_rlimit_rttime <UINT> | uint microseconds | 2.1.0 | RLIMIT_RTTIME of the BFD process. | default: 10000
+  | limits: 1..
 bfd_rlimit_rtime <UINT> | uint microseconds | 2.0.0 | Old spelling of bfd_rlimit_rttime.
   | limits: 1.. | deprecated | aliasOf: bfd_rlimit_rttime
 vrrp_netlink_cmd_rcv_bufs <UINT> | uint bytes | 2.0.0 | Receive buffer of the VRRP netlink command socket.
@@ -236,23 +242,25 @@ vrrp_rx_bufs_multiplier <UINT> | uint | 2.0.3 | Factor for the size that vrrp_rx
 
 /** Which files Keepalived reads and writes, and reloads. */
 const fileKeywords = keywords`
-umask <NUMBER> or bit names joined by a vertical bar | bits | 2.0.9 | Permissions that created files do not
-  get.
-  | default: 0177 | range: 0..0777; C number bases accepted; names IRUSR, IWGRP, IRWXO...
-  | notes: command line wins
+umask <NUMBER> or bit names joined by a vertical bar | bits | 2.0.9 | File mode creation mask (umask) of
+    Keepalived. | default: 0177
+  | range: 0..0777 in octal, decimal or hexadecimal as in C, or names such as IRUSR, IWGRP, IRWXO
+  | notes: the command line option overrides it
 random_seed <UINT> | uint | 2.0.15 | Seed for \${_RANDOM}. | default: time of day
-include_check [[+-]read] [[+-]match] [[+-]wildcard_match] [[+-]brace_match] | tokens | 2.2.0 | Which include
-  problems are errors from here to the end of the current file.
-  | default: none; no argument = all | notes: the manual says readable where the parser accepts read
+include_check [[+-]read] [[+-]match] [[+-]wildcard_match] [[+-]brace_match] | tokens | 2.2.0 | Selects the
+    include problems that are errors, from this line to the end of the current file.
+  | default: none; all if no argument is given
+  | notes: the manual calls the first option readable, but Keepalived accepts read
 reload_check_config [LOGFILE] | path | 2.2.0 | Test the configuration before a reload.
   | default: off (/dev/null when given alone)
-reload_time_file <PATH> | path | 2.1.0 | File holding a time at which to reload. | minArgs: 0 | default: none
+reload_time_file <PATH> | path | 2.1.0 | File that contains the time of a scheduled reload. | minArgs: 0
+  | default: none
 reload_repeat | flag | 2.1.0 | Repeat scheduled reloads.
-reload_file [PATH] | path | 2.2.0 | File present while configuration is being read. | default: off
+reload_file [PATH] | path | 2.2.0 | File that exists while Keepalived reads the configuration. | default: off
 config_save_dir <DIR> | path | 2.2.3 | Directory for copies of the consolidated configuration. | default: none
-tmp_config_directory <DIR> | path | 2.2.0 | Where the consolidated configuration is held.
-  | minArgs: 0 | default: memfd | repeat: first-wins
-data_use_instance | bool | 2.2.3 | Instance/namespace in names of dump files.
+tmp_config_directory <DIR> | path | 2.2.0 | Directory in which Keepalived stores the consolidated
+    configuration. | minArgs: 0 | default: memfd | repeat: first-wins
+data_use_instance | bool | 2.2.3 | Add the instance name and the namespace to the names of dump files.
 json_version <1 or 2> | enum | 2.2.8 | Layout of the JSON dump. | default: 1
 state_dump_file <PATH> | path | 2.3.3 | File that the state dump (SIGUSR1) is written to.
   | default: /tmp/keepalived.data | notes: the manual calls it state_file_location
@@ -261,8 +269,10 @@ stats_dump_file <PATH> | path | 2.3.3 | File that the statistics dump (SIGUSR2) 
 json_dump_file <PATH> | path | 2.3.3 | File that the JSON dump is written to.
   | default: /tmp/keepalived.json | notes: the manual calls it json_file_location
 plugin_dir <DIR> | path | <=1.2.1 | Directory of plugins of Keepalived. | until: 1.2.19
-iproute_usr_dir <DIR> | path | 2.3.2 | iproute2 tables directory (distribution). | default: build time
-iproute_etc_dir <DIR> | path | 2.3.2 | iproute2 tables directory (administrator). | default: build time
+iproute_usr_dir <DIR> | path | 2.3.2 | Directory of the distribution's iproute2 tables.
+  | default: set when Keepalived is built
+iproute_etc_dir <DIR> | path | 2.3.2 | Directory of the administrator's iproute2 tables.
+  | default: set when Keepalived is built
 `;
 
 export const globalDefsKeywords = keywords`

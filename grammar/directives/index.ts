@@ -214,13 +214,13 @@ export function repeatInWords({ repeat, body }: DirectiveSpec): string {
   if (repeat === 'adds-up') return body === 'block' ? 'each block is used' : 'all of them are used';
   return repeat === 'last-wins'
     ? 'the last one is used'
-    : 'the first one is used; Keepalived reports the others';
+    : 'the first one is used; Keepalived logs the others';
 }
 
 /** What Keepalived does if no word follows. Undefined if none is needed. */
 export function missingWordInWords({ args, minArgs }: DirectiveSpec): string | undefined {
   if (minArgs > 0) return 'Keepalived exits';
-  return args?.startsWith('<') ? 'Keepalived reports the line and ignores it' : undefined;
+  return args?.startsWith('<') ? 'Keepalived logs the line and ignores it' : undefined;
 }
 
 /** The releases that know it. */

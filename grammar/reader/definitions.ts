@@ -114,7 +114,7 @@ function replacementFor(
     diagnostics.push(
       report(readerFindings.randomValue, {
         summary: `\${_RANDOM} is read as ${value}`,
-        detail: 'Keepalived uses another number at each start.',
+        detail: 'Keepalived chooses a new number at each start.',
         at,
       }),
     );
@@ -124,7 +124,7 @@ function replacementFor(
         summary: `\${_ENV${parameters}} is read as an empty value`,
         detail: 'Keepalived uses the value of the variable in its own environment.',
         at,
-        help: 'replace it by the value that the host has',
+        help: 'replace it with the value that the variable has on the host',
       }),
     );
   return [value];
@@ -140,7 +140,7 @@ export function selfReference(
   if (name === undefined) return undefined;
   return report(readerFindings.definitionLoop, {
     summary: `\${${name}} refers to itself`,
-    detail: 'A definition is expanded where it is used, so this one never ends.',
+    detail: 'Keepalived expands a definition where it is used, so this expansion never ends.',
     at,
     help: 'give the inner value another name',
   });
@@ -171,7 +171,7 @@ function findCycle(line: string, definitions: DefinitionScope['definitions']): s
 function lineTooLarge(limit: string, at: Span): Diagnostic {
   return report(readerFindings.expansionTooLarge, {
     summary: `the line becomes too large here: more than ${limit}`,
-    detail: 'This is a limit of kp2pcm. A line of Keepalived has room for 1023 bytes.',
+    detail: 'This is a limit of kp2pcm. Keepalived itself reads at most 1023 bytes per line.',
     at,
     help: 'check for definitions that contain other definitions several times',
   });
@@ -180,7 +180,7 @@ function lineTooLarge(limit: string, at: Span): Diagnostic {
 function undefinedUse(use: string, at: Span): Diagnostic {
   return report(readerFindings.undefinedDefinition, {
     summary: `${use} is not defined at this point`,
-    detail: 'Keepalived does not replace it; outside quotes it reads the braces as a block.',
+    detail: 'Keepalived does not replace the name. Outside quotes, it reads the braces as a block.',
     at,
     help: 'define it before this line, or remove it',
   });
@@ -189,7 +189,7 @@ function undefinedUse(use: string, at: Span): Diagnostic {
 function notSubstituted(name: string, at: Span): Diagnostic {
   return report(readerFindings.definitionNotSubstituted, {
     summary: `$${name} is not substituted here`,
-    detail: `Keepalived replaces $${name} only before a space, a comma, a ) or the end of the line; here it stays as it is.`,
+    detail: `Keepalived replaces $${name} only before a space, a comma, a ) or the end of the line. Here the text stays unchanged.`,
     at,
     help: `write \${${name}}`,
     suggestion: { at, text: `\${${name}}` },

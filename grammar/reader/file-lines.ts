@@ -55,17 +55,17 @@ function cutRemark(line: MappedText, comment: number): Diagnostic | undefined {
     return report(readerFindings.passwordCut, {
       summary: `'${sign}' starts a comment: ${startsWord ? 'there is no password' : 'the password ends before it'}`,
       detail: startsWord
-        ? 'Keepalived sees auth_pass without its value and exits.'
-        : 'Keepalived drops the rest without logging it. Passwords with the same beginning then match by accident, and the same password in quotes on another node does not match.',
+        ? 'Keepalived reads auth_pass without a value and exits.'
+        : 'Keepalived drops the rest of the password without logging it. Different passwords with the same beginning then match by accident. The same password in quotes on another node does not match.',
       at,
-      help: 'Pacemaker needs no password; for Keepalived put it in double quotes, on all nodes at once',
+      help: 'Pacemaker needs no password; for Keepalived, put the password in double quotes on all nodes at the same time',
     });
   if (/(?:^|[ \t{}"])$/.test(before) || /^(?:[ \t]|$)/.test(after)) return undefined;
   return report(readerFindings.commentInsideWord, {
     summary: `'${sign}' inside a word starts a comment`,
     detail: 'Keepalived drops the rest of the line without logging it.',
     at,
-    help: 'put the value in double quotes if the sign belongs to it, on all nodes',
+    help: 'if the sign is part of the value, put the value in double quotes on all nodes',
   });
 }
 
@@ -189,7 +189,7 @@ export function bufferBytes(release: Release): number {
   return dropsBadLines(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
 
-const unknownWord = 'It treats the line as an unknown keyword and ignores it.';
+const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
 
 /**
  * Forms of the language that the line reader learned at some time, and what they are to the releases before. The releases come
@@ -200,28 +200,28 @@ const forms = {
   exclusion: {
     name: 'an @^id line',
     since: '1.3.7',
-    before: 'It treats ^ as part of the name, which matches no host: the line is lost.',
+    before: 'This release treats ^ as part of the name. No host has that name, so the line is ignored.',
   },
   includeBraces: {
     name: 'an include with {a,b}',
     since: '1.3.8',
-    before: 'It looks for a file with these braces in its name.',
+    before: 'This release searches for a file with these braces in its name.',
   },
   oneLineBlock: {
     name: 'a block on one line',
     since: '1.4.0',
     before:
-      'It drops the rest of the line after the {, and reads the lines up to the next } at the start of a line as the content of the block.',
+      'This release drops the rest of the line after the {. It reads the following lines as the content of the block, up to the next } at the start of a line.',
   },
   gluedBrace: {
     name: 'a { without a space before it',
     since: '1.4.0',
-    before: 'It treats the { as part of the word before it.',
+    before: 'This release treats the { as part of the word before it.',
   },
   closingBrace: {
     name: 'a } that is not first on its line, or with words after it',
     since: '1.4.0',
-    before: 'A } after other words closes no block, and words after a } are dropped.',
+    before: 'In this release, a } after other words closes no block, and words after a } are dropped.',
   },
   definition: { name: 'a $NAME= definition', since: '1.4.0', before: unknownWord },
   sequence: { name: 'a ~SEQ line', since: '2.0.9', before: unknownWord },

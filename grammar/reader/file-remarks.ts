@@ -15,7 +15,7 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
     remarks.push(
       report(readerFindings.byteOrderMark, {
         summary: `${name} starts with a byte order mark`,
-        detail: 'Keepalived treats it as part of the first word, and does not know this keyword.',
+        detail: 'Keepalived treats the mark as part of the first word, which becomes an unknown keyword.',
         at,
         help: 'save the file without a byte order mark',
         suggestion: { at, text: '' },
@@ -30,8 +30,8 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
       report(drops ? readerFindings.lineDropped : readerFindings.lineTooLong, {
         summary: `line ${at.line} of ${name} is longer than Keepalived's buffer`,
         detail: drops
-          ? 'Keepalived drops the part that fits into it and reads the rest as another line.'
-          : 'Keepalived reads 1023 bytes and treats the rest as another line.',
+          ? 'Keepalived drops the part that fits into the buffer and reads the rest as a new line.'
+          : 'Keepalived reads 1023 bytes and treats the rest as a new line.',
         at,
         help: 'split the line',
       }),
@@ -72,9 +72,10 @@ function foreignRemark(name: string, { text, foreignAt = [] }: Text): Diagnostic
     });
   return report(readerFindings.foreignValue, {
     summary: `'${text[inValue]}' is not UTF-8 here, but is written as UTF-8 into the scripts`,
-    detail: 'Keepalived uses the byte as it is: the scripts do not find a file or program of this name.',
+    detail:
+      'Keepalived uses the byte unchanged, but the scripts do not. They will not find a file or program with this name.',
     at,
-    help: 'rename what it names, and convert the file: iconv -f ISO-8859-1 -t UTF-8 FILE > NEWFILE',
+    help: 'rename that file or program, and convert the configuration: iconv -f ISO-8859-1 -t UTF-8 FILE > NEWFILE',
   });
 }
 

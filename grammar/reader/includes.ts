@@ -34,7 +34,7 @@ function remedyOf({ kind, form, link }: Unread): string | undefined {
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
   if (form) return binaryFormInWords(form).remedy;
   if (kind === 'forbidden') return 'make it readable for kp2pcm (chmod, or a copy), and translate again';
-  return kind === 'binary' || kind === 'too-large' ? 'replace it by a good copy' : undefined;
+  return kind === 'binary' || kind === 'too-large' ? 'replace it with an intact copy' : undefined;
 }
 
 /** A log, or another large file that was given by mistake: to read all of it would take long. */
@@ -58,7 +58,7 @@ export function openFile(path: string, files: FileTree, release: Release): Repor
     return refused(`${name} ${reasonOf(content)}`, content.remedy ?? remedyOf(content));
   if (isSomethingElse(content.text))
     return refused(
-      `${name} is no configuration: it has ${content.text.length} characters, and begins without a keyword`,
+      `${name} is not a configuration: it has ${content.text.length} characters, and its beginning contains no keyword`,
       'give the keepalived.conf of the node',
     );
   const elsewhere = content.link === undefined ? [] : [fromThisMachine(content.link, undefined, name)];
@@ -177,7 +177,7 @@ function strictFails(keyword: string, summary: string, at: Span): Diagnostic {
 }
 
 const copyTheTree =
-  "copy the node's whole /etc/keepalived to NODE/etc/keepalived, files from elsewhere likewise, and give the directories: kp2pcm lb1/ lb2/";
+  "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
 
 function fromThisMachine(pattern: string, at: Span | undefined, link?: string): Diagnostic {
   return report(readerFindings.includeFromThisMachine, {
@@ -197,7 +197,7 @@ function notRead(keyword: string, path: string, content: Unread, at: Span): Diag
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
-      'Keepalived logs it and continues; the content that the file has in production is missing from the translation.',
+      'Keepalived logs it and continues. If the file exists in production, its content is missing from the translation.',
     at,
     help: copyTheTree,
   });
@@ -205,7 +205,7 @@ function notRead(keyword: string, path: string, content: Unread, at: Span): Diag
 
 function includesTooDeep(at: Span): Diagnostic {
   return report(readerFindings.expansionTooLarge, {
-    summary: `includes are nested too deep here: ${limits.nestedIncludes} files are open already`,
+    summary: `includes are nested too deeply here: ${limits.nestedIncludes} files are open already`,
     detail: 'This is a limit of kp2pcm.',
     at,
     help: 'include the files from the main file, and check that no symbolic link leads back to an open file',
@@ -262,9 +262,9 @@ export function includeReadTwice(
 }
 
 function consequence(release: Release): string {
-  if (childrenReadTwice(release)) return 'The content of the file is there twice: addresses, routes, rules.';
+  if (childrenReadTwice(release)) return 'Keepalived gets every address, route and rule in the file twice.';
   if (isAtLeast(release, '2.4.0')) return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';
-  return 'keepalived 2.3.3 and 2.3.4 never finish reading such a configuration.';
+  return 'Keepalived 2.3.3 and 2.3.4 never finish reading such a configuration.';
 }
 
 /** From 2.1 on all rounds of a `~SEQ` are over before a line of a file is read, and the file opened last is read first. */
@@ -276,7 +276,7 @@ export function filesInReverse(at: Span): Diagnostic {
   return report(readerFindings.filesInReverse, {
     summary: 'the files of this include are read in reverse order',
     detail:
-      'Keepalived opens one file in each round and starts to read after the last round. It searches each path from the directory of the file opened before.',
+      'Keepalived opens one file in each repetition, and starts to read only after the last one. It resolves each path from the directory of the previously opened file.',
     at,
     help: 'write one include line for each file, or one with a wildcard',
   });

@@ -277,7 +277,7 @@ class LineReader {
     const parsed = parseSequence(head + line.text.slice(close));
     if (typeof parsed === 'string') {
       const span = this.note('sequence', '~SEQ', false, line);
-      const detail = 'Keepalived reports the line and drops it.';
+      const detail = 'Keepalived logs the line and drops it.';
       this.diagnostics.push(report(readerFindings.badSequence, { summary: parsed, detail, at: span }));
       return true;
     }

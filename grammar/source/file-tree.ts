@@ -152,7 +152,7 @@ const forms = {
   // With its mark it is read, unless it is damaged.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
-    remedy: 'copy it again, with scp, which leaves it as it is',
+    remedy: 'copy it again with scp, which does not change the encoding',
   },
   'UTF-16LE': { name: 'UTF-16', remedy: convert('UTF-16LE') },
   'UTF-16BE': { name: 'UTF-16', remedy: convert('UTF-16BE') },

@@ -58,7 +58,7 @@ function routerIdProblem(instance: VrrpInstance): Diagnostic | [] {
   if (instance.virtualRouterId.value !== 0 || lacksValue(instance, 'virtual_router_id')) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no valid virtual_router_id`,
-    detail: 'Keepalived exits: the nodes of an instance find each other by this identifier.',
+    detail: 'Keepalived exits. The nodes of an instance need this ID to find each other.',
     at: placeOfValue(instance, 'virtual_router_id'),
     help: 'give it a virtual_router_id from 1 to 255, the same on every node',
   });
@@ -94,8 +94,8 @@ function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boo
   if (!isSure && !isAssumed) return [];
   return report(keepalivedFindings.notRunToday, {
     summary: `keepalived ${isSure ? release : '2.2.5 to 2.2.7 (Debian 12)'} does not run vrrp_instance ${instance.name} without an interface`,
-    detail: `${isLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast: this node holds no address today.`,
-    after: `After the migration Pacemaker holds those of ${instance.name}, and rollback.sh would go back to a Keepalived without them.`,
+    detail: `${isLocal ? 'Its source address is link-local, so Keepalived' : isSure ? 'In this release Keepalived' : 'If the node has one of these releases, Keepalived'} exits, although the instance is unicast. This node holds no VIP today.`,
+    after: `After the migration, Pacemaker runs the VIPs of ${instance.name}. After a rollback they would be down again, because Keepalived does not run them.`,
     at: instance.directive.directive.span,
     help: 'add: interface NAME; or give the release of the host with --keepalived',
   });
@@ -107,15 +107,15 @@ function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: b
   if (isUnicast && instance.sourceAddress.value) return unicastProblem(instance, release, isAssumed);
   const given = lastLine(instance, 'interface');
   const detail = alwaysNeedsInterface(release)
-    ? `Keepalived exits: in ${release} every instance needs one.`
+    ? `Keepalived exits: in ${release} every instance needs an interface.`
     : isUnicast
       ? 'Keepalived exits: without an interface a unicast instance needs unicast_src_ip.'
-      : 'Keepalived exits: only a unicast instance with unicast_src_ip can run without one.';
+      : 'Keepalived exits: only a unicast instance with unicast_src_ip can run without an interface.';
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no interface${given ? ' that it can run on' : ''}`,
     detail,
     at: placeOfValue(instance, 'interface'),
-    help: given ? 'name an interface of the network' : 'add: interface NAME',
+    help: given ? 'give the name of a network interface' : 'add: interface NAME',
     // As `ip` prints it.
     suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },
   });
@@ -137,7 +137,7 @@ function addressProblem(instance: VrrpInstance, release: Release): Diagnostic | 
   if (needed === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no address in virtual_ipaddress`,
-    detail: `Keepalived exits: ${needed} needs one.`,
+    detail: `Keepalived exits: ${needed} needs at least one address there.`,
     at: instance.directive.directive.span,
     help: 'add an address there; virtual_ipaddress_excluded is not enough',
   });
@@ -149,8 +149,8 @@ function strictProblem(instance: VrrpInstance, release: Release): Diagnostic | [
   const checksTooEarly = isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.4.0');
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
-    summary: `vrrp_instance ${instance.name} is strict and has unicast peers`,
-    detail: `Keepalived exits: strict mode refuses unicast (keepalived ${release}; 2.2.5 to 2.3 run it).`,
+    summary: `vrrp_instance ${instance.name} uses strict mode and has unicast peers`,
+    detail: `Keepalived exits: in ${release}, strict mode does not allow unicast. Only the releases 2.2.5 to 2.3 accept it.`,
     at: peer.from.directive.span,
     help: 'remove strict_mode, or the peers',
   });
@@ -187,15 +187,15 @@ function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
   const areNodes =
     instance.state.value !== twin.state.value || instance.priority.value !== twin.priority.value;
   return report(keepalivedFindings.fatalValue, {
-    summary: `vrrp_instance ${instance.name} has the virtual_router_id and ${isUnicast ? 'a peer' : 'interface'} of ${twin.name}`,
+    summary: `vrrp_instance ${instance.name} has the same virtual_router_id and ${isUnicast ? 'peer' : 'interface'} as ${twin.name}`,
     detail: isUnicast
-      ? 'Keepalived exits: two instances between the same addresses need different identifiers.'
-      : 'Keepalived exits: two instances of a family on one interface need different identifiers.',
+      ? 'Keepalived exits: two instances with the same source and peer need different virtual router IDs.'
+      : 'Keepalived exits: two instances of the same address family on one interface need different virtual router IDs.',
     at: place(instance),
     notes: [{ text: 'the other one is here', at: place(twin) }],
     help: areNodes
-      ? 'give each instance an identifier of its own; if the files of two nodes were pasted into one, give each node its own file'
-      : 'give each instance an identifier of its own',
+      ? 'give each instance its own virtual_router_id; if the files of two nodes were pasted into one, give each node its own file'
+      : 'give each instance its own virtual_router_id',
   });
 }
 

@@ -144,7 +144,7 @@ function readScript(globals: BlockContent, keyword: string, log: ReadingLog) {
   const before = globals.children.slice(0, globals.children.indexOf(from));
   const user = secureUser(before, log.release)?.value;
   if (argv.length > 0) return { argv, from, ...(user && { user }), ...userOf(rest, from, globals) };
-  log.ignore(from, 'Keepalived cannot split the script string and drops it.');
+  log.ignore(from, 'Keepalived cannot split the command into words, and ignores the script.');
   return undefined;
 }
 

@@ -84,7 +84,7 @@ describe('the command as it is published', () => {
   it('knows the signs that are not ASCII: typographic quotes', () => {
     const file = join(folder, 'quotes.conf');
     writeFileSync(file, 'vrrp_script check {\n  script “/bin/true”\n}\n');
-    expect(kp2pcm('check', file).stderr).toContain('warning[KP051]: “ is not a quote to Keepalived');
+    expect(kp2pcm('check', file).stderr).toContain('warning[KP051]: Keepalived does not treat “ as a quote');
   });
 
   it('prints what the sources print', async () => {

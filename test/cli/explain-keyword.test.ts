@@ -7,7 +7,7 @@ const { kp2pcm } = useWorkplace();
 describe('kp2pcm explain with a keyword', () => {
   test('tells shape, range, default, releases, meaning and what becomes of it', async () => {
     const { exitCode, stdout } = await kp2pcm(['explain', 'vrrp_instance/priority']);
-    expect(stdout).toMatch(/^priority <UINT>\n {2}in vrrp_instance\n\nBase priority; /);
+    expect(stdout).toMatch(/^priority <UINT>\n {2}in vrrp_instance\n\nBase priority\. The highest /);
     expect(stdout).toMatch(/^ {2}Range {5}1\.\.255$/m);
     expect(stdout).toMatch(/^ {2}Default {3}100; 255 if state MASTER was given$/m);
     expect(stdout).toMatch(/^ {2}Repeated {2}the last one is used$/m);
@@ -32,7 +32,7 @@ describe('kp2pcm explain with a keyword', () => {
   test('names what a block holds, and what a line of a list may hold', async () => {
     expect((await kp2pcm(['explain', 'vrrp_script'])).stdout).toMatch(/^Contains:\n {2}script interval /m);
     const { stdout } = await kp2pcm(['explain', 'virtual_ipaddress']);
-    expect(stdout).toContain('Each line: <ADDR>[/<PREFIX>] [OPTION]...\n  dev <IFNAME>: interface; ');
+    expect(stdout).toContain('Each line: <ADDR>[/<PREFIX>] [OPTION]...\n  dev <IFNAME>: interface of the address; ');
     expect((await kp2pcm(['explain', 'track_script'])).stdout).toMatch(/^ {2}Weights {3}-253\.\.253$/m);
   });
 

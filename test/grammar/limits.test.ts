@@ -42,6 +42,6 @@ it.each([
 it('a long chain of includes is not called a loop', () => {
   const chain = Array.from({ length: 40 }, (_, index) => [`${index}.conf`, `include ${index + 1}.conf\n`]);
   expect(readMessages('include 0.conf\n', Object.fromEntries(chain))).toEqual([
-    'KP032 includes are nested too deep here: 32 files are open already',
+    'KP032 includes are nested too deeply here: 32 files are open already',
   ]);
 });

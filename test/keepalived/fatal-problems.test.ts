@@ -89,7 +89,7 @@ describe('two instances with one virtual_router_id', () => {
       ({ code }) => code === 'KP106',
     );
     expect(conflicts.map(({ summary }) => summary)).toEqual([
-      'vrrp_instance VI_2 has the virtual_router_id and interface of VI_0',
+      'vrrp_instance VI_2 has the same virtual_router_id and interface as VI_0',
     ]);
   });
 
@@ -103,7 +103,7 @@ describe('two instances with one virtual_router_id', () => {
     );
     const { diagnostics } = understandText(text.join('\n'));
     const help = diagnostics.find(({ code }) => code === 'KP106')?.help ?? '';
-    expect(help).toContain('an identifier of its own');
+    expect(help).toContain('its own virtual_router_id');
     expect(help.includes('give each node its own file')).toBe(isPasted);
   });
 });

@@ -111,7 +111,7 @@ it('counts the scripts of checkers, which nothing changes', () => {
   const { diagnostics } = understandText(`global_defs {\nenable_script_security\n}\n${server}`);
   const [found] = diagnostics.filter(({ code }) => code === 'KP158');
   expect(found?.summary).toContain('2 scripts');
-  expect(found?.detail).toContain('the checkers do the same');
+  expect(found?.detail).toContain('the same applies to the scripts of the load balancer');
 });
 
 // keepalived -t of 2.2.7: "No script username specified", and then it looks for keepalived_script.
@@ -122,5 +122,5 @@ it('script_user without a name is ignored', () => {
     '2.2.7',
   );
   expect([value.scripts[0]?.user, codes]).toEqual([{ user: 'keepalived_script' }, ['KP107', 'KP158']]);
-  expect(diagnostics.at(-1)?.detail).toContain('each that is still a script');
+  expect(diagnostics.at(-1)?.detail).toContain('every script that the cluster still runs');
 });

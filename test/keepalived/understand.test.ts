@@ -224,7 +224,7 @@ describe('what Keepalived refuses', () => {
     ['vrrp_instance V {\ninterface e\nvirtual_router_id 9\npriority\n}', 'priority lacks its value'],
     [
       'vrrp_instance V {\ninterface e\nvirtual_router_id 9\n}\nvrrp_instance W {\ninterface e\nvirtual_router_id 9\n}',
-      'vrrp_instance W has the virtual_router_id and interface of V',
+      'vrrp_instance W has the same virtual_router_id and interface as V',
     ],
   ])('%j', (text, summary) => {
     expect(understandText(text).summaries).toContain(summary);

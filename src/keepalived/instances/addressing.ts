@@ -66,9 +66,9 @@ function reportUnwatchedLink(
     if (device === undefined || watched.has(device)) continue;
     watched.add(device);
     log.say(from, keepalivedFindings.linkNotWatched, {
-      summary: `the addresses stay while ${device} has no link`,
-      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. From 2.0 on all addresses of ${argumentOf(block)} leave such a node.`,
-      help: `add ${device} to track_interface, if they are to leave it`,
+      summary: `the VIPs stay on a node where ${device} has no link`,
+      detail: `Up to 1.4 Keepalived does not monitor the interface of an address. Since 2.0, all VIPs of ${argumentOf(block)} move away from such a node.`,
+      help: `add ${device} to track_interface if a lost link should cause a failover`,
     });
   }
 }
@@ -152,7 +152,7 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
       log.say(from, keepalivedFindings.entryDropped, {
         fate: `Keepalived skips ${text}: it is ${reason}.`,
         summary: `unicast_peer ${text} is ${reason}`,
-        detail: 'Keepalived reports the entry and skips it.',
+        detail: 'Keepalived logs the entry and skips it.',
         help: 'give the address of the peer, without a prefix length',
       });
       return [];
@@ -175,7 +175,7 @@ function keepFamily({ address, from }: VirtualAddress, family: Family, log: Read
     fate: `The instance is ${family}; Keepalived drops an address of the other family.`,
     summary: `${address.text} is dropped: the instance is ${family === 'ipv4' ? 'IPv4' : 'IPv6'}`,
     detail:
-      'The first address of an instance decides its family: in virtual_ipaddress Keepalived reports an address of the other one and ignores it.',
+      'The first address of an instance decides its address family. In virtual_ipaddress, Keepalived logs and ignores an address of the other family.',
     help: 'put it into virtual_ipaddress_excluded, or into an instance of its own',
   });
   return false;
@@ -194,7 +194,7 @@ function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): V
   const [first] = surplus;
   if (first) {
     log.say(first.from, keepalivedFindings.addressLimit, {
-      summary: `an instance has at most ${mostAddresses} addresses: those from ${first.address.text} on are dropped`,
+      summary: `an instance can have at most ${mostAddresses} addresses: ${first.address.text} and all later ones are dropped`,
       detail: 'Up to 1.2.19 an advert has no room for more, and Keepalived drops the rest.',
       help: 'put the others into virtual_ipaddress_excluded, or into an instance of their own',
     });
@@ -218,7 +218,7 @@ function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): 
     log.say(from, keepalivedFindings.repeatedAddress, {
       fate: `The instance has ${address.text} already; Keepalived drops the entry.`,
       summary: `${address.text} is dropped: the instance has it already`,
-      detail: 'From 2.3.3 on Keepalived reports the entry and ignores it.',
+      detail: 'From 2.3.3 on Keepalived logs the entry and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.from.directive.span }],
       help:
         earlier.device === device
@@ -239,7 +239,7 @@ function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
     if (value !== undefined && isKnown) continue;
     log.say(entry, keepalivedFindings.optionDropped, {
       summary: `'${name} ${number ?? ''}' of a peer is not used`,
-      detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255; the peer stays.',
+      detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255. It still uses the peer.',
       help: 'correct the option, or remove it',
     });
     if (number === undefined || value !== undefined) break;

@@ -24,7 +24,8 @@ export function checkInterfaceSettings(
   log: ReadingLog,
 ): void {
   const root = { children: blocks };
-  const reason = 'an instance there would take over earlier, so Keepalived shortens it';
+  const reason =
+    'an instance on this interface would fail over before the delay ends, so Keepalived shortens it';
   for (const [name, { longestMs, from }] of readLinkDelays(root, log))
     if (instances.some((instance) => instance.interface.value === name && isTooLong(longestMs, instance)))
       dropOption(log, from, 'a delay', reason);
@@ -52,7 +53,7 @@ function readLinkDelays(root: BlockContent, log: ReadingLog) {
     else if (downMs === undefined || upMs === undefined)
       dropEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
     else {
-      if (surplus) dropOption(log, from, surplus.value, 'a third time');
+      if (surplus) dropOption(log, from, surplus.value, 'an entry has at most two delays');
       delays.set(name.value, { longestMs: Math.max(downMs, upMs), from });
     }
   }
@@ -68,9 +69,9 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
     );
     if (times.every((time) => time === undefined)) {
       log.say(block, keepalivedFindings.definitionRemoved, {
-        fate: 'Keepalived removes a garp_group without a time.',
+        fate: 'Keepalived removes a garp_group without an interval.',
         summary: 'a garp_group without garp_interval and gna_interval is removed',
-        detail: 'Keepalived reports it and sends without delays on its interfaces.',
+        detail: 'Keepalived logs it and sends gratuitous ARPs on these interfaces without a rate limit.',
         help: 'give it garp_interval, or delete it',
       });
       continue;
@@ -128,7 +129,7 @@ function copied(word: Word): Diagnostic | [] {
     summary: latin ? `'${value}' contains ${latin.letter}` : `the name of the interface ${value} is ${meant}`,
     detail: latin
       ? 'Keepalived finds no interface of this name: the letter only looks like a Latin one.'
-      : 'Keepalived finds no interface of this name: `ip` prints @ and the interface behind it.',
+      : 'Keepalived finds no interface of this name. The part after @ is the parent interface, which `ip` adds to its output.',
     at,
     help: `write ${meant}`,
     suggestion: { at, text: sourceText(word) && meant },
@@ -253,6 +254,6 @@ export function checkUntrackedInterface(instance: VrrpInstance, log: ReadingLog)
     summary: `dont_track_primary has no effect: ${reason}`,
     detail: `The VIPs leave a node on which ${cause.name} has no link. The translation does the same.`,
     notes: [{ text: `this entry tracks ${cause.name}`, at: cause.from.directive.span }],
-    help: `if ${cause.name} is not to be tracked, add no_track to each such entry`,
+    help: `if ${cause.name} should not be tracked, add no_track to each such entry`,
   });
 }

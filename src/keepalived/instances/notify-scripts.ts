@@ -5,7 +5,7 @@ import type { ReadingLog } from '../words/reading-log.ts';
 
 const events = ['master', 'backup', 'fault', 'stop', 'deleted', 'any', 'master_rx_lower_pri'] as const;
 
-const unsplit = 'Keepalived cannot split the script string and drops it.';
+const unsplit = 'Keepalived cannot split the command into words, and ignores the script.';
 
 /** A notify_* line. */
 export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
@@ -65,7 +65,7 @@ function readNotifyLine(
   if (!/^[a-z_][a-z0-9_-]*\$?$/.test(user) || rest.length > 2 || isState) {
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;
     const detail =
-      'The word after the command line is the user that runs it; if there is no such user Keepalived drops the script.';
+      'The word after the command is the user that runs it. If there is no such user, Keepalived drops the script.';
     reportUnquoted(line, { argv, rest }, { summary, detail }, log);
   }
   return { argv, user: group === undefined ? { user } : { user, group }, from: line };

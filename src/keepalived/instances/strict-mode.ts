@@ -9,7 +9,7 @@ export function strictly<T>(
   isSaid = false,
 ): Setting<T> {
   if (!strict || given.value === value) return given;
-  if (given.from && isSaid) takeBack(given.from, 'strict mode decides it', log);
+  if (given.from && isSaid) takeBack(given.from, 'strict mode overrides it', log);
   else if (given.from) log.ignore(given.from, `In strict mode Keepalived uses ${value}.`);
   return { value };
 }

@@ -26,9 +26,9 @@ function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, 
       if (weight !== 0 || counted.has(name)) continue;
       log.say(from, keepalivedFindings.notRunToday, {
         summary: `keepalived ${log.release} does not track ${name} in vrrp_instance ${instance.name}`,
-        detail: `It loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it: the addresses stay, whatever ${name} says.`,
-        after: 'After the migration it counts.',
-        help: `delete the entry if ${name} is not to count${group ? `; to let it count today, write it in vrrp_sync_group ${group.name}` : ''}`,
+        detail: `This release loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it. The VIPs stay on the node even if ${name} fails.`,
+        after: 'After the migration, the check takes effect.',
+        help: `delete the entry if ${name} should have no effect${group ? `; to make it work today, move it to vrrp_sync_group ${group.name}` : ''}`,
       });
     }
   }
@@ -87,7 +87,8 @@ export function settleSyncGroups(
       if (entry.weight === 0) return entry;
       log.say(entry.from, keepalivedFindings.valueNotUsed, {
         summary: `the weight of ${entry.name} is ignored: ${owner} has priority 255`,
-        detail: 'Keepalived reports it and uses 0: the group cannot run while this is down.',
+        detail:
+          'Keepalived logs it and uses weight 0, so the group cannot run on a node where this check fails.',
         help: 'write weight 0, or give the instance a lower priority',
       });
       return { ...entry, weight: 0 };
@@ -126,8 +127,10 @@ function staysWith(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog
     summary: `vrrp_sync_group ${group.name} has only one instance: Keepalived removes it`,
     detail: notifies
       ? 'Up to 1.4.1 its notify scripts never run.'
-      : 'Up to 1.4.1 Keepalived does so; the instance moves by itself.',
-    help: notifies ? 'move its notify scripts to the instance' : 'name the others too, or remove the group',
+      : 'Releases up to 1.4.1 remove such a group. The instance fails over on its own.',
+    help: notifies
+      ? 'move its notify scripts to the instance'
+      : 'add the other instances, or remove the group',
   });
   return false;
 }
@@ -178,12 +181,12 @@ export function settleMembers(
 }
 
 const hardFile = {
-  detail: 'Keepalived makes it a hard condition: any other value than 0 means FAULT.',
+  detail: 'Keepalived uses weight 0 instead, so any value other than 0 in the file means FAULT.',
   help: 'write weight 0, or track it in the group',
 };
 const hardLink = {
   detail:
-    'Up to 1.4 Keepalived makes it a hard condition: without a link the whole group is in FAULT. From 2.0 on the weight is used.',
+    'Up to 1.4, Keepalived uses weight 0 instead, so a lost link puts the whole group into FAULT. Since 2.0, the weight is used.',
   help: 'write weight 0; or add global_tracking to the group, which uses the weight',
 };
 
@@ -196,7 +199,7 @@ function withoutWeight(
   if (entry.weight === 0) return [entry];
   const shared = [...(group?.trackFiles ?? []), ...(group?.trackBfds ?? [])];
   if (!hard && shared.some(({ name }) => name === entry.name)) {
-    log.ignore(entry.from, 'Keepalived drops the entry, and uses that of the sync group.');
+    log.ignore(entry.from, 'Keepalived drops the entry, and uses the entry of the sync group instead.');
     return [];
   }
   log.say(entry.from, keepalivedFindings.syncWeightDropped, {

@@ -35,7 +35,7 @@ export function readVirtualAddress(
     log.say(entry, keepalivedFindings.entryDropped, {
       fate: `Keepalived drops the entry: ${options}.`,
       summary: String(options),
-      detail: 'Keepalived reports the entry and ignores it.',
+      detail: 'Keepalived logs the entry and ignores it.',
       help: 'correct the entry, or delete it',
     });
     return undefined;
@@ -201,7 +201,7 @@ function scopeName(text: string): string | undefined {
 function reportUnusable(option: string, word: Word, log: ReadingLog, instead?: number): void {
   log.warn(keepalivedFindings.valueNotUsed, {
     summary: `${option} ${word.value} cannot be used`,
-    detail: `Keepalived reports it and ${instead === undefined ? 'ignores it' : `uses ${instead}`}; the address stays.`,
+    detail: `Keepalived logs it and ${instead === undefined ? 'ignores it' : `uses ${instead}`}. It still uses the address.`,
     at: word.span,
     help: `correct ${option}, or remove it`,
   });
@@ -213,8 +213,8 @@ function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length
   log.warn(keepalivedFindings.besidePeer, {
     summary: `the ${what} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
     detail: isLength
-      ? 'Keepalived reports it and uses /32 (IPv6: /128), with the peer.'
-      : 'Keepalived reports it and ignores it; the address stays, with its peer.',
+      ? 'Keepalived logs it and uses /32 (IPv6: /128), with the peer.'
+      : 'Keepalived logs it and ignores it. It still uses the address and its peer.',
     at: word.span,
     help: `remove the ${what}, or the peer if the address belongs to a network`,
   });
@@ -226,7 +226,7 @@ function reportUnknown(word: Word, log: ReadingLog): void {
     summary: `'${word.value}' is not an option of an address`,
     detail: second
       ? 'Keepalived reads one address per line and ignores this one as an unknown option.'
-      : 'Keepalived reports the word and ignores it; the address stays.',
+      : 'Keepalived logs the word and ignores it. It still uses the address.',
     at: word.span,
     help: second ? 'put each address on a line of its own' : 'remove the word',
   });

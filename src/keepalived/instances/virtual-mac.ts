@@ -19,7 +19,7 @@ export function readVirtualInterface(facts: InstanceFacts) {
   if (base && vmacs.length === 0) takeBack(base, 'vmac_xmit_base needs use_vmac', log);
   if (!from) return undefined;
   if (saysUnicast && !hasInterface)
-    return takeBack(from, 'a unicast instance without an interface can have none', log);
+    return takeBack(from, 'a unicast instance without an interface cannot have a virtual interface', log);
   /** Adverts are sent from the base interface. */
   const sendsFromBase = vmacs.length > 0 && readsFromBase(base, from, facts);
   for (const repeat of repeats) log.repeated(repeat, from, 'use_ipvlan');
@@ -85,11 +85,11 @@ function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): Descr
       } else takeName(read, word, line, canBeInterface(word), facts);
     }
     const surplus = words.slice(counted);
-    if (surplus.length > 0) dropOption(log, line, surplus.join(' '), 'a third word of use_vmac');
+    if (surplus.length > 0) dropOption(log, line, surplus.join(' '), 'use_vmac takes at most two words');
   }
   const [first] = lines;
   if (!read.mac || !strict || !first) return read;
-  takeBack(first, 'strict mode excludes a MAC address of its own', log);
+  takeBack(first, 'strict mode does not allow a custom MAC address', log);
   return { ...read, mac: undefined };
 }
 
@@ -126,8 +126,8 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): Described {
   if (family === 'ipv4' && !read.address) {
     log.say(line, keepalivedFindings.alwaysInFault, {
       summary: 'an IPv4 instance with use_ipvlan needs an address for the interface',
-      detail: 'Keepalived keeps the instance in FAULT: it never gets its addresses.',
-      after: 'After the migration this node can have them.',
+      detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
+      after: 'After the migration, this node can hold the VIPs.',
       help: 'write use_ipvlan ADDRESS',
     });
   }

@@ -87,8 +87,8 @@ function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {
   log.say(from, keepalivedFindings.withoutEffect, {
     summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
     detail:
-      'Keepalived reports it and ignores it. It has an effect only if the addresses move to the base interface.',
-    help: 'keep the line if the addresses move to the base interface; otherwise delete it',
+      'Keepalived logs it and ignores it. The setting has an effect only if the VIPs move to the base interface.',
+    help: 'keep the line if the VIPs move to the base interface; otherwise delete it',
   });
   return { value: false, from };
 }
@@ -107,8 +107,10 @@ function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolea
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
   if (written?.from && !isKept) {
-    const reason = strict ? 'strict mode ties it to priority 255' : 'of authentication by AH';
-    log.ignore(written.from, `Keepalived makes the state ${derived}: ${reason}.`);
+    const reason = strict
+      ? 'in strict mode, the initial state is MASTER with priority 255 and BACKUP otherwise'
+      : 'AH authentication requires it';
+    log.ignore(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
   }
   const state: Setting<State> = isKept ? written : { value: derived };
   return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
@@ -139,7 +141,7 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
     log.say(bound, keepalivedFindings.valueNotUsed, {
       fate: `Keepalived does not know the state ${word} and uses BACKUP.`,
       summary: `state ${word} is neither MASTER nor BACKUP`,
-      detail: 'Keepalived reports it and uses BACKUP.',
+      detail: 'Keepalived logs it and uses BACKUP.',
       at: argumentSpan(bound),
       help: 'write MASTER or BACKUP, in capitals',
       suggestion: meantState(word, argumentSpan(bound)),
@@ -161,7 +163,8 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
   if (fallback === ownerPriority) {
     log.warn(keepalivedFindings.masterWithoutPriority, {
       summary: `vrrp_instance ${argumentOf(block)} has state MASTER and no priority: Keepalived uses 255`,
-      detail: 'It is then the address owner: weights have no effect, and it always takes the addresses back.',
+      detail:
+        'That makes the node the address owner. Weights have no effect on it, and it always takes the VIPs back.',
       at: childrenNamed(block, 'state').at(-1)?.directive.span ?? block.directive.span,
       help: 'give it the priority that it should have',
     });
@@ -194,10 +197,10 @@ function readPreemption(
     const suggestion =
       stateLine && priority !== ownerPriority ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
     log.say(last, keepalivedFindings.nopreemptCleared, {
-      fate: `Keepalived clears nopreempt because of ${cleared}.`,
+      fate: `Keepalived disables nopreempt because of ${cleared}.`,
       summary: `nopreempt has no effect with ${cleared}`,
       detail:
-        'Keepalived clears it and logs that: when this node returns, it takes the addresses back from one with a lower priority.',
+        'Keepalived logs a message and disables nopreempt. When this node comes back, it takes the VIPs from a node with a lower priority.',
       help:
         priority === ownerPriority
           ? 'an address owner always preempts'
@@ -218,7 +221,7 @@ function readPreemption(
   }));
   const ends = master ?? (strict ? 'strict mode' : forbids ? 'nopreempt' : undefined);
   if (ends !== undefined && delay.from)
-    log.ignore(delay.from, `Keepalived clears preempt_delay because of ${ends}.`);
+    log.ignore(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
   return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
 }
 
@@ -235,9 +238,9 @@ function readTransport(facts: InstanceFacts) {
   const fault = log.flag(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
     log.say(fault, keepalivedFindings.alwaysInFault, {
-      summary: 'unicast_fault_no_peer, and there is no peer',
-      detail: 'Keepalived keeps the instance in FAULT: it never gets its addresses.',
-      after: 'After the migration this node can have them.',
+      summary: 'unicast_fault_no_peer is set, but there is no peer',
+      detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
+      after: 'After the migration, this node can hold the VIPs.',
       help: 'add the peers to unicast_peer',
     });
   }
@@ -274,7 +277,7 @@ function readGroup({
 
 function readChecksum(line: BoundDirective): Reading<undefined> {
   const [word = 'never'] = argumentsOf(line);
-  return word === 'never' ? { value: undefined } : { problem: 'not never' };
+  return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
 
 function readBuffer(line: BoundDirective): Reading<number> {

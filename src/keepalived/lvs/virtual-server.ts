@@ -229,7 +229,7 @@ function readSorryLine(
     log.say(line, keepalivedFindings.orderDependent, {
       fate: 'There is no sorry_server before it.',
       summary: `${keyword} is ignored: there is no sorry_server before it`,
-      detail: 'Keepalived reports it and ignores the line.',
+      detail: 'Keepalived logs it and ignores the line.',
       help: 'put it after sorry_server',
     });
   } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
@@ -247,7 +247,7 @@ function wrongFamily(line: BoundDirective, log: ReadingLog): void {
     fate: `Keepalived skips a ${keyword} of another family than the virtual server.`,
     summary: `${keyword} ${argumentOf(line)} is ignored: it is not of the virtual server's family`,
     detail:
-      'Keepalived reports it. Only a server that is reached through a tunnel (TUN) may have another family.',
+      'Keepalived logs it. Only a server that is reached through a tunnel (TUN) may have another family.',
     help: 'give it an address of the same family',
   });
 }
@@ -384,7 +384,7 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
       summary: `virtual_server fwmark ${second}: not a firewall mark`,
       detail: 'Keepalived continues with a virtual server that has neither a mark nor an address.',
       at: block.directive.words[2]?.span,
-      help: 'give it a number from 1 on',
+      help: 'give it a number of 1 or higher',
     });
   }
   return { kind: 'fwmark', mark };
@@ -538,7 +538,7 @@ class Settling {
       (service.kind === 'fwmark' && service.mark > 0) ||
       (service.kind === 'group' && service.group.marks.length > 0);
     if (!haSuspend || !hasMark) return haSuspend !== undefined;
-    const fate = 'A firewall mark has no address to look for.';
+    const fate = 'A service with a firewall mark has no address whose presence Keepalived could check.';
     this.changed(haSuspend, 'ha_suspend has no effect with a firewall mark', 'delete the line', fate);
     return false;
   }
@@ -554,7 +554,7 @@ class Settling {
         this.log.say(server.directive, keepalivedFindings.serverSkipped, {
           fate: 'The same real server is already listed.',
           summary: `this real_server is ignored: ${server.address.text} ${server.port} is already listed`,
-          detail: 'Keepalived reports it and removes the second one, with its checkers.',
+          detail: 'Keepalived logs it and removes the second one, with its checkers.',
           notes: [{ text: 'the first one is here', at: twin.directive.directive.span }],
           help: 'correct its address or port, or delete it',
         });
@@ -581,7 +581,7 @@ class Settling {
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
       this.changed(
         from,
-        `the sorry server is also a real server: ${inhibitOnFailure ? 'it is inhibited' : 'it is not inhibited'}, like that one`,
+        `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
       );
     return { ...sorry, inhibitOnFailure, port: this.port(sorry, from) };
@@ -622,7 +622,7 @@ class Settling {
     if (port !== common && port !== 0) {
       this.log.say(line, keepalivedFindings.serverChanged, {
         summary: `port ${port} of ${address.text} is ${common === 0 ? 'cleared' : `reset to ${common}`}`,
-        detail: `With ${forwarding.method} packets keep their port. Keepalived reports it and uses that of the virtual server.`,
+        detail: `With ${forwarding.method} forwarding, packets keep their port. Keepalived logs a message and uses the port of the virtual server.`,
         help: 'give it the port of the virtual server, or use NAT',
       });
     }
@@ -630,7 +630,7 @@ class Settling {
   }
 
   private changed(from: BoundDirective, summary: string, help: string, fate?: string): void {
-    const detail = 'Keepalived reports it and continues.';
+    const detail = 'Keepalived logs it and continues.';
     this.log.say(from, keepalivedFindings.serverChanged, { summary, detail, help, ...(fate && { fate }) });
   }
 
@@ -645,7 +645,7 @@ class Settling {
           : `${service.address.text} ${service.port}`;
     this.log.say(directive, keepalivedFindings.serverDefault, {
       summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${value}${why}`,
-      detail: 'It logs this.',
+      detail: 'Keepalived logs the missing setting.',
       help,
     });
     return value;

@@ -7,10 +7,10 @@ import { mistakeFindings } from './findings.ts';
 
 /** What Git writes, and what each mark means; the second one only with merge.conflictStyle diff3. */
 const marks = new Map([
-  ['<<<<<<<', 'it starts here'],
-  ['|||||||', 'from here on: the common original'],
-  ['=======', 'from here on: the other version'],
-  ['>>>>>>>', 'it ends here'],
+  ['<<<<<<<', 'the conflict starts here'],
+  ['|||||||', 'the common ancestor starts here'],
+  ['=======', 'the other version starts here'],
+  ['>>>>>>>', 'the conflict ends here'],
 ]);
 
 interface Mark {
@@ -40,7 +40,7 @@ function conflictMessage([first, ...others]: readonly [Mark, ...Mark[]]): Diagno
   return report(mistakeFindings.mergeConflict, {
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
     detail:
-      'Keepalived reports only the marks, as unknown words. If both versions have a keyword, it usually uses the last line; entries of lists add up.',
+      'Keepalived logs only the conflict markers, as unknown keywords. If both versions have a keyword, it usually uses the last line. It uses the list entries of both versions.',
     at: first.at.file === last.at.file ? spanBetween(first.at, last.at) : first.at,
     notes: others.map(({ text, at }) => ({ text, at })),
     help: 'keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>',
@@ -78,8 +78,8 @@ function typographicQuotes({ directive }: BoundDirective): Diagnostic | undefine
   const sign = words[first]?.value.slice(0, 1) ?? '';
   const at = found?.at ?? words[first]?.span ?? directive.span;
   return report(mistakeFindings.typographicQuotes, {
-    summary: `${sign} is not a quote to Keepalived`,
-    detail: `Keepalived knows only ": ${sign} is part of the word, and spaces after it separate words.`,
+    summary: `Keepalived does not treat ${sign} as a quote`,
+    detail: `Keepalived recognises only " as a quote. ${sign} becomes part of the word, and spaces after it still separate words.`,
     at,
     help: 'write straight quotes',
     suggestion: { at, text: isSure ? `"${inner}"` : undefined },
@@ -98,7 +98,7 @@ function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
     const text = index === 0 ? meant.replace(/^([\w-]+)[:=](?=.)/, '$1 ') : meant;
     return report(mistakeFindings.hiddenCharacter, {
       summary: `'${word.value}' contains ${found.name}`,
-      detail: 'Keepalived treats it as a letter: it does not separate words, and changes the word.',
+      detail: 'Keepalived treats this character as part of the word. It does not separate words.',
       at: word.span,
       help: 'type the word again',
       suggestion: { at: run?.at ?? word.span, text: sourceText(word) && (word.quoted ? `"${text}"` : text) },
@@ -129,7 +129,7 @@ function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | u
   const at = found?.at ?? words[first]?.span ?? directive.span;
   return report(mistakeFindings.singleQuotes, {
     summary: `the single quotes are part of the value: ${found?.text ?? words[first]?.value}`,
-    detail: 'Outside script strings Keepalived does not remove them.',
+    detail: 'Keepalived removes single quotes only inside the command of a script.',
     at,
     help: 'write double quotes, or none',
     suggestion: { at, text: isSure ? text : undefined },
@@ -219,7 +219,7 @@ function listDash({ kind, directive }: BoundDirective): Diagnostic | undefined {
 }
 
 function punctuation(at: Span, summary: string, help: string, text: string | undefined): Diagnostic {
-  const detail = 'Keepalived treats such a sign as a letter.';
+  const detail = 'Keepalived treats this punctuation as part of the word.';
   return report(mistakeFindings.foreignPunctuation, { summary, detail, at, help, suggestion: { at, text } });
 }
 
@@ -338,7 +338,7 @@ function template({ at }: Found, language: string, node: string): Diagnostic {
   const command = commands[language];
   return report(mistakeFindings.template, {
     summary: `${file} is a template that has not been rendered (${language})`,
-    detail: 'Keepalived would read its signs as keywords and values.',
+    detail: 'Keepalived would read the template syntax as keywords and values.',
     at,
     help: `give the rendered file, as it is in /etc/keepalived on ${node}${command ? `; to render it: ${command}` : ''}`,
   });
@@ -348,7 +348,7 @@ function copy({ text, at }: Found, node: string): Diagnostic {
   const sign = text.trim();
   return report(mistakeFindings.copiedText, {
     summary: `${at.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,
-    detail: `Keepalived reads '${sign}' as the keyword, and knows no line of the file.`,
+    detail: `Keepalived reads '${sign}' as the keyword, so it recognises no line of the file.`,
     at,
     help: `copy the file itself: scp ${quoteText(`${node}:/etc/keepalived/keepalived.conf`)} ${quoteText(`${node}.conf`)}`,
   });

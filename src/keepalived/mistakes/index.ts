@@ -38,7 +38,7 @@ function onlyMember(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | 
   if (only === undefined || members.length > 1) return [];
   return report(mistakeFindings.withoutEffect, {
     summary: `vrrp_sync_group ${group.name} has only one instance: ${only}`,
-    detail: "Keepalived reports `this probably isn't what you want` and runs the group.",
+    detail: "Keepalived logs `this probably isn't what you want` and runs the group.",
     isMinor: true,
     at: group.directive.directive.span,
     help: 'name the instances that must move together, or delete the group',

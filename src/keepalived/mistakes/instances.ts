@@ -39,12 +39,12 @@ function interfaceName(instance: VrrpInstance): Diagnostic | [] {
   if (!line || (alias === undefined && !isAddress && !hasSign)) return [];
   const help = isAddress
     ? `name the interface instead: \`ip -br addr\` shows which one has ${name}`
-    : 'name the interface; an alias is a label: write `label` after the address';
+    : 'name the real interface; to keep the alias, write `label` and the alias after the address';
   return report(keepalivedFindings.fatalValue, {
     summary: `${name} is ${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
     detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
     at: argumentSpan(line),
-    help: hasSign ? 'name an interface of the network' : help,
+    help: hasSign ? 'give the name of a network interface' : help,
     suggestion: { at: argumentSpan(line), text: alias },
   });
 }
@@ -73,8 +73,8 @@ function roundedInterval({ advertIntervalMs, version }: VrrpInstance): Diagnosti
   if (!(given > 0) || given * 1000 === value) return [];
   const seconds = value / 1000;
   return report(keepalivedFindings.valueNotUsed, {
-    summary: `advert_int ${argumentOf(from)} is ${seconds} in VRRP version 2`,
-    detail: `Version 2 has whole seconds: Keepalived reports it and uses ${seconds}. Failover then takes longer than intended.`,
+    summary: `advert_int ${argumentOf(from)} is rounded to ${seconds} in VRRP version 2`,
+    detail: `Version 2 supports only whole seconds. Keepalived logs a message and uses ${seconds}. Failover then takes longer than intended.`,
     at: argumentSpan(from),
     help: `write ${seconds}, or use version 3 on all nodes`,
   });
@@ -104,7 +104,7 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
     return report(mistakeFindings.withoutEffect, {
       summary: `the authentication of ${name} is not used: ${reason}`,
       detail: type
-        ? 'Keepalived reports it and sends its adverts without authentication.'
+        ? 'Keepalived logs it and sends its adverts without authentication.'
         : 'Keepalived sends its adverts without authentication, and does not log it.',
       at: block.directive.span,
       help: 'delete the block on all nodes; Pacemaker does not need it',
@@ -116,7 +116,7 @@ function authType(line: BoundDirective): Diagnostic {
   const upper = argumentOf(line).toUpperCase();
   return report(keepalivedFindings.valueNotUsed, {
     summary: `auth_type ${argumentOf(line)} is neither PASS nor AH`,
-    detail: 'Keepalived reports it and sends its adverts without authentication.',
+    detail: 'Keepalived logs it and sends its adverts without authentication.',
     at: argumentSpan(line),
     help: 'write PASS, in capitals; Pacemaker does not need it',
     suggestion: { at: argumentSpan(line), text: upper === 'PASS' || upper === 'AH' ? upper : undefined },
@@ -130,7 +130,7 @@ function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): D
   if (!first) return [];
   return report(mistakeFindings.unicastWithoutPeers, {
     summary: `${name} has ${first.directive.words[0].value}, but no peer: it uses multicast`,
-    detail: 'Keepalived reports it and sends its adverts to the multicast group.',
+    detail: 'Keepalived logs it and sends its adverts to the multicast group.',
     at: first.directive.span,
     help: 'list the addresses of the other nodes in unicast_peer, or delete the line',
   });
@@ -145,8 +145,8 @@ function ownInterface({ directive, interface: own, trackInterfaces }: VrrpInstan
   return report(mistakeFindings.withoutEffect, {
     summary: `track_interface ${own.value} has no effect: it is the instance's own interface`,
     detail: isOff
-      ? 'Keepalived reports the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
-      : `Keepalived reports the entry and ignores it: it tracks the interface anyway${hasWeight ? ', and without a weight: when the link is down the instance is in FAULT' : ''}.`,
+      ? 'Keepalived logs the entry and ignores it. With dont_track_primary the interface is not tracked at all.'
+      : `Keepalived logs the entry and ignores it. It tracks the interface anyway${hasWeight ? ', but without a weight, so a lost link puts the instance into FAULT' : ''}.`,
     isMinor: !isOff && !hasWeight,
     at: entry.directive.span,
     help: isOff ? 'if it should be tracked, delete dont_track_primary' : 'delete the entry',
@@ -159,7 +159,7 @@ function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic 
   if (!line) return [];
   return report(mistakeFindings.withoutEffect, {
     summary: 'state MASTER has no effect with auth_type AH',
-    detail: 'Keepalived reports it and starts as BACKUP: with AH a node must receive an advert first.',
+    detail: 'Keepalived logs it and starts as BACKUP: with AH a node must receive an advert first.',
     at: line.directive.span,
     help: 'write BACKUP, or delete the authentication on all nodes; Pacemaker does not need it',
   });
@@ -199,7 +199,7 @@ function netmask({ directive }: BoundDirective): Diagnostic | [] {
   const found = stretch(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
     summary: `${maskBits(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
-    detail: 'Keepalived reports it and uses /32.',
+    detail: 'Keepalived logs it and uses /32.',
     at: found?.at ?? head.span,
     help: `write the number of bits: /${bits}`,
     suggestion: found && { at: found.at, text: `${address}/${bits}` },
@@ -222,11 +222,11 @@ function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
   const [first, ...more] = without;
   if (!first || !other) return [];
   return report(mistakeFindings.prefixNotMeant, {
-    summary: `${first.value}${more.length > 0 ? ` and ${more.length} more` : ''} without a prefix length, next to ${other.value}`,
+    summary: `no prefix length is given for ${first.value}${more.length > 0 ? ` and ${more.length} more` : ''}, although ${other.value} has one`,
     detail: 'Keepalived uses /32 for an address without one, and does not log it.',
     at: first.span,
     notes: [{ text: 'this one has a prefix length', at: other.span }],
-    help: 'if the addresses are of one network, give all of them its prefix length',
+    help: 'if the addresses are in the same network, give all of them the same prefix length',
   });
 }
 
@@ -264,21 +264,23 @@ function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {
     return {
       summary: 'the text after the space is not part of the password',
       detail: 'Keepalived uses the first word and ignores the others without logging it.',
-      help: 'Pacemaker needs no password; for Keepalived put it in double quotes, on all nodes at once',
+      help: 'Pacemaker needs no password; for Keepalived, put the password in double quotes on all nodes at the same time',
     };
   }
   if (!quoted && /^['“”‘’„]|['“”‘’]$/.test(password)) {
     return {
       summary: 'the quotes are part of the password',
-      detail: 'Keepalived knows only " as a quote, and uses 8 bytes: nodes agree if these are the same.',
-      help: 'Pacemaker needs no password; for Keepalived write it without quotes, on all nodes at once',
+      detail:
+        'Keepalived treats only " as a quote. The passwords of two nodes match if their first 8 bytes, including these quotes, are the same.',
+      help: 'Pacemaker needs no password; for Keepalived, remove the quotes on all nodes at the same time',
     };
   }
   if (new TextEncoder().encode(password).length <= 8) return undefined;
   return {
     summary: 'the password is longer than 8 bytes: only the first 8 are used',
-    detail: 'Keepalived logs this and uses only these. Another password with the same first 8 bytes matches.',
-    help: 'Pacemaker needs no password; for Keepalived give one of at most 8 characters',
+    detail:
+      'Keepalived logs a message and truncates the password. Another password with the same first 8 bytes matches.',
+    help: 'Pacemaker needs no password; for Keepalived, use a password of at most 8 characters',
   };
 }
 
@@ -321,7 +323,7 @@ function secondNodeMessage(
   const at = part.directive.span;
   return report(mistakeFindings.secondNode, {
     summary: `${second.directive.words[0].value} ${argumentOf(second)} is defined twice, as if for two nodes`,
-    detail: 'Keepalived uses the first block of a name and ignores the second.',
+    detail: 'Keepalived uses the first block with this name and ignores the second.',
     at: second.directive.span,
     notes: [
       { text: `the first one: ${role(first)}; this one: ${role(second)}`, at: first.directive.span },

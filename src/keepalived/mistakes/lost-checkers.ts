@@ -19,7 +19,7 @@ export function findLostCheckers(blocks: readonly BoundDirective[]): Diagnostic[
     if (!isChecker) return [];
     return report(keepalivedFindings.checkerDropped, {
       summary: `this ${word} checks no real server: Keepalived does not know the keyword here`,
-      detail: 'A real server is up without this check.',
+      detail: 'The real server counts as up without this check.',
       isMinor: true,
       at: span,
       help: 'correct the keyword, and write the block inside its real_server',

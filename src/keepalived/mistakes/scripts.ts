@@ -48,7 +48,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
     detail: isDevice
       ? 'Keepalived opens it with /bin/sh. If that is dash, as on Debian, there is no such file, and the check always fails.'
       : isNoProgram(command, release)
-        ? `Keepalived finds no program called ${command}, and disables the script: a check has no effect, and a notify script never runs.`
+        ? `Keepalived finds no program called ${command}, and disables the script. A disabled check has no effect, and a disabled notify script never runs.`
         : `Keepalived runs ${command} and gives it '${part}' as an argument.`,
     after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
     at: word.span,
@@ -102,14 +102,14 @@ export function scriptAccount(
   if (!first) return [];
   const after =
     moving.length > 0
-      ? 'After the migration each that is still a script runs as this account too, and then migrate.sh changes nothing while a node lacks it.'
-      : 'After the migration the checkers do the same.';
+      ? 'After the migration, every script that the cluster still runs uses this account too. If there is such a script, migrate.sh changes nothing until the account exists on every node.'
+      : 'After the migration, the same applies to the scripts of the load balancer.';
   return report(keepalivedFindings.notRunToday, {
     summary: `Keepalived runs ${scripts.length === 1 ? 'this script' : `${scripts.length} scripts`} only if the account ${account} exists`,
-    detail: `enable_script_security is set, and no user is named. Without the account Keepalived drops such scripts: a check does not count, and a notify script does not run.`,
+    detail: `enable_script_security is set, and no user is named. If the account is missing, Keepalived drops such scripts: a check has no effect, and a notify script does not run.`,
     after,
     at: (childrenNamed(first.from, 'script', 'misc_path')[0] ?? first.from).directive.span,
-    help: `\`id ${account}\` on each node shows whether they have ever run; if not, name a user in script_user to let them run from now on, or delete them`,
+    help: `\`id ${account}\` on each node shows whether the account exists; if it does not, the scripts have never run, so either name a user in script_user or delete them`,
   });
 }
 
@@ -195,7 +195,7 @@ function entryMistake(
     return report(mistakeFindings.trackedTooEarly, {
       summary: `${name} is tracked before it is defined`,
       detail:
-        'Keepalived looks the name up while it reads and ignores the entry: the instance runs without this check.',
+        'Keepalived finds only definitions above the entry. It ignores the entry, so the instance runs without this check.',
       at: word.span,
       notes: [{ text: `${definer} ${name} is defined here, further down`, at: later.directive.span }],
       help: `move ${definer} ${name} above the instance`,
@@ -269,7 +269,7 @@ function untracked(
   const lines = [`${indent}track_script {`, `${indent}${indent}${name}`, `${indent}}`, ''].join('\n');
   return report(mistakeFindings.neverTracked, {
     summary: `vrrp_script ${name} never runs: no instance tracks it`,
-    detail: `Keepalived logs at its start that it is not used. Whatever it would find, the addresses stay.`,
+    detail: `Keepalived logs at startup that the script is not used. A failure that it would detect causes no failover.`,
     at: argumentSpan(directive),
     help: `add track_script { ${name} } to ${others.length > 0 ? 'the instances that depend on it' : `vrrp_instance ${instance?.name}`}, or delete the vrrp_script`,
     suggestion: isCertain

@@ -55,9 +55,9 @@ export function takeFamily(words: EntryWords, family: Family): undefined {
   if (lost === undefined) return;
   words.log.warn(keepalivedFindings.lostWord, {
     summary: `'${lost}' after ${last.value} is lost`,
-    detail: 'Keepalived skips one word after a family and continues after it.',
+    detail: 'Keepalived skips the word after an address family, and continues with the next one.',
     at: last.span,
-    help: `remove ${last.value}: the addresses show the family`,
+    help: `remove ${last.value}: Keepalived derives the family from the addresses`,
   });
 }
 
@@ -97,7 +97,8 @@ export function reportTrackGroup(name: string, words: EntryWords): void {
   if (words.hasFailed) return;
   words.log.warn(keepalivedFindings.notTracked, {
     summary: `track_group ${name}: no such group at this point`,
-    detail: 'Keepalived looks the name up while it reads and keeps the entry without the group.',
+    detail:
+      'Keepalived finds only groups that are defined above the entry. It keeps the entry without the group.',
     at: words.last.span,
     help: `define track_group ${name} above the entry, or correct the name`,
   });
@@ -142,7 +143,7 @@ function takeNexthops(words: EntryWords): Nexthop[] {
   if (problem === undefined && !words.isDone) problem = `'${words.peek()}' is not an option of a nexthop`;
   if (problem !== undefined && !words.hasFailed) {
     const kept = nexthops.length === 0 ? 'no nexthop' : `the first ${nexthops.length}`;
-    words.doWithout('what follows in the line', `${problem}; the route has ${kept}`);
+    words.doWithout('the rest of the line', `${problem}; the route has ${kept}`);
   }
   return nexthops;
 }
@@ -467,7 +468,7 @@ function settle(words: EntryWords, { destination = 'default', hasType, ...route 
     const shown = entry.directive.words.find(({ value }) => /[.:]|^default|^any$|^all$/.test(value));
     log.say(entry, keepalivedFindings.routeNotTracked, {
       summary: `the route to ${shown?.value ?? ''} is not tracked: it has no dev`,
-      detail: 'Keepalived does not notice when it is deleted or when its interface goes down.',
+      detail: 'Keepalived does not notice when the route is deleted or when its interface goes down.',
       help: 'add dev INTERFACE, or no_track if this is intended',
     });
   }

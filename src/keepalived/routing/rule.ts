@@ -152,7 +152,7 @@ function settle(
     log.say(entry, keepalivedFindings.countedPreference, {
       summary: `a rule without a preference gets ${preference}`,
       detail:
-        'Keepalived counts down from 16384 through the whole file: a rule added above changes all that follow.',
+        'Keepalived counts down from 16384 through the whole file. If you add a rule above, the preferences of all later rules change.',
       help: `add preference ${preference}, or the number that is meant`,
     });
   }

@@ -87,7 +87,7 @@ export class StaticReader {
     this.context.log.say(block, keepalivedFindings.skippedBlock, {
       fate: `Keepalived skips the block: ${problem}.`,
       summary: `this track_group is skipped: ${problem}`,
-      detail: 'Keepalived skips it as a whole.',
+      detail: 'Keepalived skips the whole block.',
       help: 'give it a name of its own',
     });
   }

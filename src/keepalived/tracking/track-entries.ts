@@ -112,13 +112,16 @@ function defined(
     if (found && !found.isDisabled) return found;
     if (found) log.ignore(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
     else if (misnamed.has(name))
-      log.ignore(entry, `Keepalived calls the keyword of its block ${definition}, and so does not know it.`);
+      log.ignore(
+        entry,
+        `This release of Keepalived does not read the definition, because it expects the keyword ${definition}.`,
+      );
     else
       log.say(entry, keepalivedFindings.notTracked, {
         fate: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
         summary: `${keyword} ${name}: no such ${definition} at this point`,
         detail:
-          'Keepalived looks the name up while it reads and ignores the entry: the instance runs without this check.',
+          'Keepalived finds only definitions above the entry. It ignores the entry, so the instance runs without this check.',
         help: `define ${definition} ${name} above the instance, or correct the name`,
       });
     return undefined;
@@ -162,11 +165,11 @@ function readNumber(
     report('not a number from', `Keepalived keeps the entry with the weight of its definition, ${fallback}.`);
     return fallback;
   }
-  if ('problem' in reading) report('not a number from', `Keepalived reports it and uses ${given}.`);
+  if ('problem' in reading) report('not a number from', `Keepalived logs it and uses ${given}.`);
   // A value just outside passes Keepalived's check and is then taken as the nearest inside; before 2.0 as it is.
   const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
-  if (used !== given) report('outside', `Keepalived reports it and uses ${used}.`);
+  if (used !== given) report('outside', `Keepalived logs it and uses ${used}.`);
   return used;
 }
 

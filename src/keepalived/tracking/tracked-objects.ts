@@ -151,7 +151,7 @@ function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRu
   let used: BoundDirective | undefined;
   for (const line of childrenNamed(block, 'weight')) {
     if (line.directive.words.length === 1) {
-      log.ignore(line, 'No number follows: Keepalived reports the line and ignores it.');
+      log.ignore(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
     if (firstWins && weight !== fallback) {
@@ -162,9 +162,11 @@ function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRu
     const value = usedValue(reading);
     if ('problem' in reading) {
       log.say(line, keepalivedFindings.valueNotUsed, {
-        ...(value === undefined && { fate: `${reading.problem}; Keepalived ignores the number.` }),
+        ...(value === undefined && {
+          fate: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
+        }),
         summary: `weight ${argumentOf(line)}: ${reading.problem}`,
-        detail: `Keepalived reports it and uses ${value ?? fallback}.`,
+        detail: `Keepalived logs it and uses ${value ?? fallback}.`,
         help: `give a weight from -${limit} to ${limit}`,
       });
     }
@@ -217,7 +219,7 @@ function disable(block: BoundDirective, reason: string, log: ReadingLog, fate?: 
   log.say(block, keepalivedFindings.definitionRemoved, {
     ...(fate !== undefined && { fate }),
     summary: `bfd_instance ${argumentOf(block)} is disabled: ${reason}`,
-    detail: 'Keepalived opens no session: for entries that track it, it is always down.',
+    detail: 'Keepalived opens no session. Entries that track it always see it as down.',
     help: 'correct the block, or delete it together with the entries that name it',
   });
 }

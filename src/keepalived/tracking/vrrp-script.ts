@@ -230,9 +230,9 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   // From 2.0 on the entry that tracks the script resets it (measured with 2.0.20 to 2.4.3).
   if (initFail && !isAtLeast(log.release, '2.0.0')) {
     log.say(initFail, keepalivedFindings.initFail, {
-      summary: `vrrp_script ${name} is failed until its first results`,
-      detail: 'Up to 1.4 Keepalived uses init_fail; for the translated check one success is enough.',
-      help: 'after the migration, make sure that the check succeeds before a node takes addresses',
+      summary: `vrrp_script ${name} counts as failed until it has succeeded`,
+      detail: 'Releases up to 1.4 apply init_fail. The translated check needs only one success.',
+      help: 'after the migration, make sure that the check succeeds before a node takes over the VIPs',
     });
   }
   if (linkedDirectory.test(command) && isAtLeast(log.release, '2.3.0')) {
@@ -372,7 +372,7 @@ function readDefinedWeight(bound: BoundDirective, log: ReadingLog): Reading<numb
   if (weight !== undefined && (weight < low || weight > high)) {
     log.warn(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
-      detail: 'Keepalived reports it and uses it anyway.',
+      detail: 'Keepalived logs it and uses it anyway.',
       at: argumentSpan(bound),
       help: `give a weight from ${low} to ${high}`,
     });

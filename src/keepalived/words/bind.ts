@@ -69,7 +69,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
   const help = suggestion ? 'give it a name without spaces' : `write: ${keyword} NAME {`;
   return report(keepalivedFindings.skippedBlock, {
     summary,
-    detail: 'Keepalived reports it, and reads nothing of the block.',
+    detail: 'Keepalived logs it and skips the whole block.',
     at: directive.span,
     help,
     ...(suggestion && { suggestion }),
@@ -80,7 +80,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
 function skippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
   return report(keepalivedFindings.serverSkipped, {
     summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
-    detail: 'Keepalived reports it and skips the whole block.',
+    detail: 'Keepalived logs it and skips the whole block.',
     at: directive.words[1]?.span ?? directive.span,
     help: `write: ${keyword} ADDRESS PORT {`,
   });
@@ -99,7 +99,7 @@ function linesOfNoServer(directive: Directive, keyword: string): Diagnostic {
 function secondOfName(directive: Directive, earlier: Directive, key: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second ${key} is skipped`,
-    detail: 'Keepalived uses the first block of a name and ignores the second.',
+    detail: 'Keepalived uses the first block with this name and ignores the second.',
     at: directive.span,
     notes: [{ text: 'the first one is here', at: earlier.span }],
     help: 'give it a name of its own; if this file holds the configurations of two nodes, split it',
@@ -109,7 +109,7 @@ function secondOfName(directive: Directive, earlier: Directive, key: string): Di
 function secondGroup(directive: Directive, earlier: Directive, path: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
-    detail: `Keepalived uses the first list, and treats the end of the second as the end of ${path}: the rest of it is lost.`,
+    detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
     at: directive.span,
     notes: [{ text: 'the first one is here', at: earlier.span }],
     help: 'put all members into one group block',
@@ -126,8 +126,8 @@ function missingBrace(
     summary: `${keywords.at(-1)} has no {`,
     detail:
       taker === undefined
-        ? 'Keepalived reports it and reads what follows as the content of the block.'
-        : `Keepalived cannot skip a block without a {: it reads what follows as the content of ${taker}, the last one before it.`,
+        ? 'Keepalived logs it and reads what follows as the content of the block.'
+        : `Keepalived cannot skip a block without a {. It reads the following lines as the content of ${taker}, the previous block of this kind.`,
     at: directive.span,
     help: `put a { after ${path}`,
   });
@@ -136,8 +136,8 @@ function missingBrace(
 /** What Keepalived does with a line that lacks a word. */
 export function fateWithoutWord(release: Release): string {
   return isAtLeast(release, '1.3.0')
-    ? 'Its value is missing: Keepalived exits at this line.'
-    : 'Its value is missing: Keepalived uses a default, or crashes.';
+    ? 'The keyword has no value: Keepalived exits at this line.'
+    : 'The keyword has no value: Keepalived uses a default, or crashes.';
 }
 
 export function missingWord(
@@ -236,7 +236,7 @@ function unknownKeyword(unknown: UnknownWord): Diagnostic {
   const meant = suggests ? whatWasMeant(unknown) : {};
   const after = afterLoss(meant.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
-    summary: `${after ? 'a check does not count: ' : ''}unknown keyword '${word.value}' ${where}`,
+    summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
     detail: fateOfUnknown(release),
     after,
     at: word.span,
@@ -288,7 +288,7 @@ function splitKeyword({ words }: Directive, table: DirectiveTable, release: Rele
 /** Up to 1.2.19 Keepalived says nothing of a line that it does not know. */
 function fateOfUnknown(release: Release): string {
   return isAtLeast(release, '1.2.20')
-    ? 'Keepalived reports the line and ignores it.'
+    ? 'Keepalived logs the line and ignores it.'
     : 'Keepalived ignores the line without logging it.';
 }
 
@@ -407,7 +407,7 @@ class Binder {
     }
     const spec = lookUp(frame.table, keyword, this.release);
     if (!spec) {
-      const reason = `Keepalived knows no keyword of this name ${placeInWords(frame.keywords.join('/'))} and ignores the line.`;
+      const reason = `Keepalived has no keyword with this name ${placeInWords(frame.keywords.join('/'))} and ignores the line.`;
       this.add(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
       if (this.insideUnknown === 0 && this.diagnostics.length < findingsPerStage) {
         const suggests = ++this.unknownKeywords <= worthSuggesting;
@@ -573,6 +573,6 @@ function namesOf({ words }: Directive): readonly Word[] {
 
 /** Measured with 2.2.7; in a list only if it is alone. */
 const quotedEnd =
-  'A } ends the block for Keepalived even in quotes, and what follows it on its line is lost.';
+  'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
 
 const afterEarlyClose = 'The block of an unknown keyword has already closed this block.';

@@ -17,7 +17,7 @@ export function dropEntry(
   log.say(entry, keepalivedFindings.entryDropped, {
     fate: `Keepalived drops the ${kind}: ${reason}.`,
     summary: `this ${kind} is dropped: ${reason}`,
-    detail: `Keepalived reports the ${kind} and ignores it.`,
+    detail: `Keepalived logs the ${kind} and ignores it.`,
     at,
     help: `correct the ${kind}, or delete it`,
   });
@@ -27,7 +27,7 @@ export function dropEntry(
 export function dropOption(log: ReadingLog, entry: BoundDirective, what: string, reason: string): void {
   log.warn(keepalivedFindings.optionDropped, {
     summary: `${what} is not used: ${reason}`,
-    detail: 'Keepalived reports it and uses the rest of the entry.',
+    detail: 'Keepalived logs it and uses the rest of the entry.',
     at: entry.directive.span,
     help: 'correct the option, or remove it',
   });
@@ -38,8 +38,8 @@ export function takeBack(line: BoundDirective, reason: string, log: ReadingLog):
   log.say(line, keepalivedFindings.withoutEffect, {
     fate: `Keepalived ignores it: ${reason}.`,
     summary: `${line.directive.words[0].value} has no effect: ${reason}`,
-    detail: 'Keepalived reports it and ignores it.',
-    help: 'delete the line, or what excludes it',
+    detail: 'Keepalived logs it and ignores it.',
+    help: 'delete the line, or the setting that excludes it',
   });
 }
 

@@ -277,11 +277,11 @@ export function conditionsWithoutNode(
           : `no node is called ${ids.slice(0, -1).join(', ')} or ${ids.at(-1)}: lines with these names after @ are used on no node`,
       detail: `The nodes are ${nodes.join(', ')}.`,
       at: span,
-      notes: others.map(([other, line]) => ({ text: `@${other} is first here`, at: line.span })),
+      notes: others.map(([other, line]) => ({ text: `@${other} is first used here`, at: line.span })),
       help:
         nodes.length === 1 && others.length > 0 && ids.every((name) => /^[\w.-]+$/.test(name))
-          ? `if this is the file of all of them: --nodes ${ids.join(',')}`
-          : 'if it is one of the nodes, use the host names: --nodes a,b or NAME=FILE',
+          ? `if all these nodes use this file, add --nodes ${ids.join(',')}`
+          : 'if the name refers to one of the nodes, give the nodes their host names: --nodes a,b or NAME=FILE',
     }),
   ];
 }

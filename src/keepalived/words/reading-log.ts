@@ -81,7 +81,10 @@ export class ReadingLog {
       if ('problem' in reading) {
         // Sample files state defaults in this way: Keepalived reports the line, and does what it says.
         if (statesValue(bound, reading.instead ?? setting.value))
-          this.ignore(bound, `${reading.problem}; Keepalived does what it says anyway.`);
+          this.ignore(
+            bound,
+            `The value is invalid (${reading.problem}), but Keepalived falls back to 0 anyway.`,
+          );
         else this.refuse(bound, reading.problem, reading.shown ?? reading.instead);
         if (!('instead' in reading)) continue;
       }
@@ -121,9 +124,9 @@ export class ReadingLog {
   repeated(bound: BoundDirective, earlier: BoundDirective, what: string): void {
     const { line } = earlier.directive.span;
     this.say(bound, keepalivedFindings.overridden, {
-      fate: `Keepalived uses the first ${what}, on line ${line}, and reports this one.`,
+      fate: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
       summary: `this ${what} is ignored: the first one is used`,
-      detail: 'Keepalived reports it and ignores it.',
+      detail: 'Keepalived logs it and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.directive.span }],
     });
   }
@@ -148,9 +151,9 @@ export class ReadingLog {
     const keyword = bound.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
     this.say(bound, keepalivedFindings.valueNotUsed, {
-      fate: `${problem}; Keepalived ${use}.`,
+      fate: `The value is invalid (${problem}). Keepalived ${use}.`,
       summary: `${keyword} ${argumentsOf(bound).join(' ')}: ${problem}`,
-      detail: `Keepalived reports it and ${use}.`,
+      detail: `Keepalived logs it and ${use}.`,
       at: argumentSpan(bound),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
       ...otherwise,

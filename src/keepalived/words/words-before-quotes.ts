@@ -33,7 +33,7 @@ function splitWords(directive: Directive, diagnostics: Diagnostic[]): Directive 
   if (!quoted || joinsWords.test(first.value)) return directive;
   diagnostics.push(
     report(keepalivedFindings.quotesAreWords, {
-      summary: `the quotes of "${quoted.value}" are words by themselves`,
+      summary: `the quotes around "${quoted.value}" are read as separate words`,
       detail: `Up to 1.2.19 Keepalived uses the first " as the value of ${first.value}.`,
       at: quoted.span,
       help: 'remove the quotes',
