@@ -10,18 +10,19 @@ export function manPage(): string {
     'kp2pcm \\- translate keepalived.conf into a Pacemaker migration',
     '.SH SYNOPSIS',
     ...formatHelp(helpOf(), '.SH'),
-    ...commands.flatMap((name) => [`.SH KP2PCM ${name.toUpperCase()}`, ...formatHelp(helpOf(name), '.SS')]),
+    ...commands.flatMap((name) => [
+      `.SH KP2PCM ${name.toUpperCase()}`,
+      ...formatHelp(readCommandHelp(name), '.SS'),
+    ]),
     '.SH SEE ALSO',
     'The documents in share/doc/kp2pcm, first README.md.',
     '',
   ].join('\n');
 }
 
-/** `Exit codes: 0 done, 1 differs` */
-function formatExitCodes(line: string): string[] {
-  return [...line.matchAll(/(\d+) ([^,]+)/g)].flatMap(([, code = '', meaning = '']) =>
-    formatItem(code, meaning),
-  );
+/** Returns the help of a command. The options that it shares with the translation are replaced by a reference. */
+function readCommandHelp(name: string): string {
+  return helpOf(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
 }
 
 function formatItem(term: string, meaning: string): string[] {
@@ -38,8 +39,7 @@ function helpOf(...command: string[]): string {
 function formatHelp(help: string, heading: '.SH' | '.SS'): string[] {
   return help.split('\n').flatMap((line) => {
     const [, title] = /^(\S.*):$/.exec(line) ?? [];
-    if (title) return `${heading} ${escapeRoff(title)}`;
-    if (line.startsWith('Exit codes: ')) return ['.SH EXIT STATUS', ...formatExitCodes(line)];
+    if (title) return `${heading} ${title === 'Exit codes' ? 'EXIT STATUS' : escapeRoff(title)}`;
     const [, term, meaning = ''] = /^ {2}(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
     if (term) return formatItem(term, meaning);
     if (line === '') return [];

@@ -58,68 +58,107 @@ type OptionRows = Readonly<Record<string, string | readonly [string, readonly st
 type ValueReader = (word: string, before?: unknown) => unknown;
 
 const output: OptionRows = {
-  '-o, --output <dir>': 'write all files to this directory',
-  '--overwrite': 'with -o: also replace scripts that were edited, and keep copies',
-  '--check': 'with -o: write nothing, exit with 1 if the files there differ',
-  '--texts': 'with --check: also show the differences of the files',
+  '-o, --output <dir>': 'write all scripts, MIGRATION.md and plan.json to this directory',
+  '--overwrite': 'with -o: also replace files that you have edited, and keep a copy of each',
+  '--check': 'with -o: write nothing, and exit with 1 if the directory is out of date',
+  '--texts': 'with --check: also show the changed lines of each file',
   '--emit <name>': [
-    `print one file: ${Object.keys(emitted).join(', ').replace('migrate', 'migrate (default)')}`,
+    `print one file to standard output: ${listChoices(Object.keys(emitted))} (default: migrate)`,
     emittedNamed,
   ],
 };
 
 const reading: OptionRows = {
   '--keepalived <release>': [
-    `release on the nodes: ${series[0]} to ${series.at(-1)}, or e.g. 2.2.7 (default: 2.2)`,
+    `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: 2.2)`,
     keepalivedRelease,
   ],
-  '--nodes <a,b,...>': ['node names for one file with @id lines', nodeNames],
+  '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', nodeNames],
 };
 
 const input: OptionRows = {
   ...reading,
-  '--bystander <a,b,...>': ['nodes without addresses: their files need no vrrp_instance', nodeNames],
-  '--companion <file>': 'fencing, services, addresses (default: kp2pcm.yaml next to FILE)',
-  '--no-companion': 'ignore kp2pcm.yaml',
+  '--bystander <a,b,...>': ['nodes that never hold a VIP; their files need no vrrp_instance', nodeNames],
+  '--companion <file>':
+    'read fencing, services and node addresses from this file (default: kp2pcm.yaml in the common directory of the given files)',
+  '--no-companion': 'do not read kp2pcm.yaml',
 };
 
 const cluster: OptionRows = {
-  '--agents <profile>': ['standard (the distribution’s agents, default) or fast', agentProfiles],
-  '--plain': 'short, linear scripts for a first migration',
-  '--no-plain': 'the full scripts, where an output directory has plain ones',
-  '--cluster-name <name>': ['name of the cluster (default: after its nodes)', clusterName],
-  '--quorum <policy>': [`no-quorum-policy: ${quorumPolicies.join(', ')}`, quorumPolicies],
-  '--fencing <kind>': ['none: no fencing, even if kp2pcm.yaml has devices or needs them', ['none']],
-  '--manage-services': 'let Pacemaker run the services behind checks and notify scripts',
-  '--lvs <checker>': ['checker for virtual_server: keepalived (default) or ldirectord', lvsKeepers],
+  '--agents <profile>': [
+    'which resource agents to use: standard for those of the distribution, or fast for those of kp2pcm (default: standard)',
+    agentProfiles,
+  ],
+  '--plain': 'write short, linear scripts for a first migration',
+  '--no-plain': 'write the full scripts, even if the output directory has plain ones',
+  '--cluster-name <name>': [
+    'the name of the cluster (default: the node names, such as lb1-lb2)',
+    clusterName,
+  ],
+  '--quorum <policy>': [
+    `the no-quorum-policy of Pacemaker: ${listChoices(quorumPolicies)} (default: ignore for two nodes without fencing, otherwise stop)`,
+    quorumPolicies,
+  ],
+  '--fencing <kind>': [
+    'none turns fencing off, even if kp2pcm.yaml has fence devices or needs them (default: fencing as set in kp2pcm.yaml)',
+    ['none'],
+  ],
+  '--manage-services': 'let Pacemaker run the services that track scripts check or notify scripts start',
+  '--lvs <checker>': [
+    `the health checker for virtual servers: ${listChoices(lvsKeepers)} (default: keepalived)`,
+    lvsKeepers,
+  ],
   '--addresses <form>': [
-    'resources of VIPs in the fast profile: migrating (default), single or list',
+    'the kind of resource for VIPs: single, migrating or list; the last two select the fast profile (default: single, or migrating with --agents fast)',
     addressForms,
   ],
-  '--vmac <mode>': ['virtual MAC address (use_vmac): drop (default) or macvlan', vmacKeepings],
-  '--pcs <version>': [`syntax of pcs: ${pcsDialects.join(', ')} (default: portable)`, pcsDialects],
+  '--vmac <mode>': [
+    'what to do with virtual MAC addresses (use_vmac): drop removes them, macvlan keeps them (default: drop)',
+    vmacKeepings,
+  ],
+  '--pcs <version>': [
+    `the pcs version to write commands for: ${listChoices(pcsDialects)} (default: portable)`,
+    pcsDialects,
+  ],
 };
 
 const messages: OptionRows = {
-  '--fail-on <severity>': [`exit with 1 at messages this severe: ${severities.join(', ')}`, severities],
+  '--fail-on <severity>': [
+    `exit with 1 if a message has at least this severity: ${listChoices(severities)} (default: only errors fail the command)`,
+    severities,
+  ],
   '--diagnostics <format>': [
-    `messages as ${diagnosticsFormats.join(', ')} (default: human)`,
+    `the format of messages: ${listChoices(diagnosticsFormats)} (default: human)`,
     diagnosticsFormats,
   ],
-  '--color <when>': ['auto (default), always or never', colorModes],
+  '--color <when>': [`when to use colours: ${listChoices(colorModes)} (default: auto)`, colorModes],
 };
 
 const strict: OptionRows = {
-  '--strict': 'exit with 1 if a directive is approximate, manual or unknown',
+  '--strict': 'exit with 1 if the outcome of a directive is approximate, manual or unknown',
   ...messages,
 };
 
 const scenarios: OptionRows = {
-  '--scenarios <n>': ['at most this many, but all single events (default: 400)', wholeNumber],
-  '--seed <n>': ['select other random scenarios (default: 1)', wholeNumber],
-  '--format <format>': [`format of the result: ${verifyFormats.join(', ')}`, verifyFormats],
+  '--scenarios <n>': [
+    'the number of scenarios; every single failure is simulated in any case (default: 400, or up to 2000 if that is needed to cover all pairs of failures)',
+    wholeNumber,
+  ],
+  '--seed <n>': ['the seed that selects the random scenarios (default: 1)', wholeNumber],
+  ...createFormatOption(verifyFormats),
   ...messages,
 };
+
+function createFormatOption(formats: readonly string[]): OptionRows {
+  return {
+    '--format <format>': [`the format of the result: ${listChoices(formats)} (default: text)`, formats],
+  };
+}
+
+/** Joins the choices of an option as `a, b or c`. */
+function listChoices(choices: readonly string[]): string {
+  return `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
+}
 
 const common = { 'Input:': input, 'Cluster:': cluster };
 
@@ -138,48 +177,53 @@ const laterCommands: readonly string[] = ['regenerate', 'survey'];
 /** The commands: what each does, its arguments, and its options by their headings in the help. */
 export const commandForms = {
   translate: {
-    does: 'Translate keepalived.conf into scripts that migrate to Pacemaker, check and roll back.',
+    does: 'Translate the keepalived.conf of each node into a migration to Pacemaker, with scripts for the backup, the migration, the check and the rollback.',
     takes: { '[files...]': 'one keepalived.conf per node: FILE, NODE=FILE, or - for standard input' },
     options: { 'Output:': { ...output, ...strict }, ...common },
   },
   check: {
-    does: 'print only messages and the number of directives per outcome',
+    does: 'print the messages and count the directives by outcome; write no files',
     takes: { '<files...>': 'one keepalived.conf per node' },
     options: { 'Options:': strict, ...common },
   },
   diff: {
     does: 'show what a change of the configuration means for the cluster',
     takes: {
-      '<old>': 'a keepalived.conf, a directory of them or of generated files, or NODE=FILE,NODE=FILE',
-      '<new>': 'the same',
+      '<old>':
+        'the cluster before the change: a keepalived.conf, a directory with one per node, an output directory, or NODE=FILE,NODE=FILE',
+      '<new>': 'the cluster after the change, in any of the same forms',
     },
     options: {
       'Options:': {
-        '--format <format>': [`format of the result: ${diffFormats.join(', ')}`, diffFormats],
-        '-r, --recursive': 'compare all output directories in two trees, also outdated ones',
-        '--texts': 'also show the differences of the generated files',
+        ...createFormatOption(diffFormats),
+        '-r, --recursive':
+          'compare all output directories in two directory trees, and report those that are out of date',
+        '--texts': 'also show the changed lines of each generated file',
         ...messages,
       },
       ...common,
     },
   },
   regenerate: {
-    does: 'write all output directories again, from the files that they remember',
+    does: 'write all output directories again from their recorded files and options',
     takes: { '[dirs...]': 'where to search for output directories (default: the working directory)' },
     options: {
       'Options:': {
-        '--check': 'write nothing, exit with 1 if a directory is out of date',
-        '--overwrite': 'also replace scripts that were edited, and keep copies',
+        '--check': 'write nothing, and exit with 1 if a directory is out of date',
+        '--overwrite': 'also replace files that you have edited, and keep a copy of each',
         ...messages,
       },
     },
   },
   survey: {
-    does: 'find the clusters among many hosts, and show what each one needs',
-    takes: { '<paths...>': 'directories with HOST/etc/keepalived/keepalived.conf or HOST.conf, or files' },
+    does: 'find the clusters among many hosts, and show what each migration needs',
+    takes: {
+      '<paths...>':
+        'configuration files, or directories that contain HOST/etc/keepalived/keepalived.conf or HOST.conf for each host',
+    },
     options: {
       'Options:': {
-        '--format <format>': [`format of the result: ${diffFormats.join(', ')}`, diffFormats],
+        ...createFormatOption(diffFormats),
         ...selectOptions({ ...reading, ...cluster }, surveyFlags),
       },
     },
@@ -195,13 +239,16 @@ export const commandForms = {
     options: { 'Options:': scenarios, ...common },
   },
   page: {
-    does: 'print a page for browsers that shows the cluster and its failovers',
-    takes: { '[files...]': 'one keepalived.conf per node, to be in the page, without known passwords' },
+    does: 'print an HTML page that shows the cluster and its failovers',
+    takes: {
+      '[files...]':
+        'one keepalived.conf per node, to embed in the page; passwords that kp2pcm recognises are masked',
+    },
     options: { 'Options:': messages, ...common },
   },
   explain: {
-    does: 'explain a message or a keyword; without one, list all messages',
-    takes: { '[word]': 'a message (KP101) or a keyword (priority, vrrp_script/weight)' },
+    does: 'explain a message code or a keyword, or list all messages',
+    takes: { '[word]': 'a message code (KP101) or a keyword (priority, vrrp_script/weight)' },
     options: { 'Options:': messages },
   },
 } as const satisfies Record<
@@ -245,11 +292,13 @@ function keepalivedRelease(text: string): Release | '' {
 
 function clusterName(name: string): string {
   if (isClusterName(name)) return name;
-  return refuse('It takes 1 to 32 letters, digits, underscores and hyphens, no hyphen first.');
+  return refuse(
+    'The name must have 1 to 32 letters, digits, underscores or hyphens, and must not begin with a hyphen.',
+  );
 }
 
 function wholeNumber(word: string): number {
-  return /^\d{1,9}$/.test(word) ? Number(word) : refuse('It takes a whole number.');
+  return /^\d{1,9}$/.test(word) ? Number(word) : refuse('The value must be a whole number.');
 }
 
 function refuse(reason: string): never {
@@ -293,7 +342,7 @@ export function parseArguments(
   let text = '';
   let invocation: Invocation | undefined;
   const program = new Command('kp2pcm')
-    .usage('[options] [NODE=]FILE...    one keepalived.conf per node; - is standard input')
+    .usage('[options] [NODE=]FILE...')
     .enablePositionalOptions()
     .helpCommand('help [command]')
     .addHelpText('after', helpBelow)
@@ -303,8 +352,8 @@ export function parseArguments(
       optionDescription: ({ description }) => description,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace('[options] ', '')}`,
       visibleCommands: ({ commands }) => [...commands],
-      visibleArguments: ({ parent, registeredArguments }) => (parent ? [...registeredArguments] : []),
     })
+    .helpOption('-h, --help', 'print this help')
     .exitOverride()
     .configureOutput({
       writeOut: (more) => {
@@ -326,10 +375,7 @@ export function parseArguments(
       invocation = { command: name, words, options };
     });
   }
-  program
-    .optionsGroup('Output:')
-    .version(version, '-V, --version', 'print the version')
-    .helpOption('-h, --help', 'print this help');
+  program.optionsGroup('Output:').version(version, '-V, --version', 'print the version');
   let problem: string | undefined;
   try {
     program.parse([...argv], { from: 'user' });
@@ -359,17 +405,13 @@ function problemIn({ code, message }: CommanderError, argv: readonly string[]): 
 }
 
 function describe(command: Command, name: Invocation['command']): void {
-  const { does, takes, options } = commandForms[name];
-  if (name !== 'translate' && 'Input:' in options)
-    command.addHelpText('after', '\nOptions for input and cluster: kp2pcm --help\n');
+  const { does, takes } = commandForms[name];
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
   for (const { heading, flags, meaning, takes: value } of optionsOf(name)) {
     const option = new Option(flags, meaning);
     if (typeof value === 'function') option.argParser(value);
     else if (value) option.choices(value);
-    // The commands show their own options; all have those of the translation.
-    if (name !== 'translate' && heading !== 'Options:') option.hideHelp();
     command.optionsGroup(heading).addOption(option);
   }
 }
@@ -380,7 +422,7 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
   if (command === 'explain') return undefined;
   if (command === 'regenerate' || command === 'survey' || options.recursive)
     return findForeignOption(command, options);
-  if (output === '') return "'-o' needs the name of a directory, and got an empty one";
+  if (output === '') return "the directory name after '-o' is empty";
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
   if (check && output === undefined) return "'--check' needs '-o DIR', the directory to check";
@@ -389,19 +431,19 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
   if (output !== undefined && emit !== undefined)
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
-    return `'--pcs' sets the syntax of pcs commands, and ${emit} has none`;
+    return `'--pcs' sets the syntax of pcs commands, but ${emit} contains no pcs commands`;
   if (options.agents === 'standard' && options.addresses && needsFastProfile(options.addresses))
     return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
-  if (texts && command !== 'diff' && !check) return "'--texts' is for 'diff' and '--check'";
+  if (texts && command !== 'diff' && !check) return "'--texts' can be used only with 'diff' or '--check'";
   // A bundle remembers from which files it was written.
   if (words.length === 0 && !check && command !== 'page')
-    return 'no configuration file is given, as in: kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh';
+    return 'no configuration file is given; for example: kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh';
   if (command !== 'diff' && nodes && (words.length > 1 || words[0]?.includes('=')))
-    return "'--nodes' reads one file for several nodes: give one FILE without a name";
+    return "'--nodes' reads one file for several nodes: give exactly one FILE, without NODE=";
   if (strict && emit === 'config')
-    return "'--strict' checks a translation, and '--emit config' does not translate";
+    return "'--strict' checks a translation, but '--emit config' does not translate";
   return undefined;
 }
 
@@ -426,7 +468,15 @@ export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    wri
 
 /** The end of the help, below the commands. */
 const helpBelow = `
-Example:
-${examples.split('\n', 1)}
+Settings in kp2pcm.yaml take precedence over the defaults above. An existing output directory
+keeps its cluster name, --agents, --addresses and --plain until you set them again.
 
-Exit codes: 0 done, 1 differs, 2 wrong use, 3 not translatable, 4 tool missing or failed, 70 bug`;
+Examples:
+${examples}
+Exit codes:
+  0   success
+  1   a difference was found, or --strict or --fail-on failed the command
+  2   the command line is not valid, or the output cannot be written
+  3   the configuration cannot be translated
+  4   a program that verify needs is missing or has failed
+  70  a bug in kp2pcm`;

@@ -29,7 +29,7 @@ it('the man page and the completions have all options of all commands', () => {
 });
 
 it('the man page has the exit codes in a section of their own, after all options', () => {
-  expect(manPage()).toMatch(/\.SH Cluster\n[\s\S]*\.SH EXIT STATUS\n\.TP\n\\fB0\\fR\ndone\n/);
+  expect(manPage()).toMatch(/\.SH Cluster\n[\s\S]*\.SH EXIT STATUS\n\.TP\n\\fB0\\fR\nsuccess\n/);
 });
 
 it('bash completes commands, options and their values, and leaves files to itself', () => {

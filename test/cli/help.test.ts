@@ -1,0 +1,96 @@
+import { describe, expect, test } from 'vitest';
+import { commandNames, optionsOf } from '../../src/cli/parse-arguments.ts';
+import { configuration, useWorkplace } from './cli-run.ts';
+
+const { write, kp2pcm } = useWorkplace();
+
+type CommandName = (typeof commandNames)[number];
+
+/** Returns the description of each option in the printed help, by its flags. */
+async function readHelp(command: CommandName): Promise<Map<string, string>> {
+  const { stdout } = await kp2pcm(command === 'translate' ? ['--help'] : [command, '--help']);
+  const rows = stdout.replace(/\n {3,}/g, ' ').matchAll(/^ {2}(-.*?) {2,}(.*)$/gm);
+  return new Map([...rows].map(([, flags = '', meaning = '']) => [flags, meaning]));
+}
+
+async function readDefault(command: CommandName, flag: string): Promise<string> {
+  const [, meaning = ''] =
+    [...(await readHelp(command))].find(([flags]) => flags.startsWith(`${flag} `)) ?? [];
+  return /\(default: (.*)\)$/.exec(meaning)?.[1] ?? '';
+}
+
+describe.each(commandNames)('the help of %s', (command) => {
+  test('lists every option that the command accepts', async () => {
+    const accepted = optionsOf(command).map(({ flags }) => flags);
+    const listed = [...(await readHelp(command)).keys()].filter(
+      (flags) => !/--(?:help|version)$/.test(flags),
+    );
+    expect(listed).toEqual(accepted);
+  });
+
+  test('gives a default for every option with a value, except for the directory and lists of nodes', async () => {
+    const withoutDefault = [...(await readHelp(command))].filter(
+      ([flags, meaning]) => /<(?!dir>|a,b)/.test(flags) && !meaning.includes('(default: '),
+    );
+    expect(withoutDefault).toEqual([]);
+  });
+});
+
+describe('a default in the help is the value that applies without the option', () => {
+  const balancer = `virtual_server 192.0.2.10 80 {
+    lb_algo rr
+    lb_kind DR
+    protocol TCP
+    real_server 192.0.2.21 80 {
+        TCP_CHECK {
+        }
+    }
+}
+`;
+  const createFile = (priority: number): string => configuration(priority, '    use_vmac\n') + balancer;
+  const pair = ['lb1.conf', 'lb2.conf'];
+  const files = { 'lb1.conf': createFile(150), 'lb2.conf': createFile(100), 'lb3.conf': createFile(50) };
+
+  test.each<[CommandName, string, string, readonly string[]]>([
+    ['translate', '--emit', 'rollback', pair],
+    ['translate', '--keepalived', '1.2', ['--emit=config', ...pair]],
+    ['translate', '--agents', 'fast', ['--emit=pcs', ...pair]],
+    ['translate', '--lvs', 'ldirectord', ['--emit=pcs', ...pair]],
+    ['translate', '--vmac', 'macvlan', ['--emit=pcs', ...pair]],
+    ['translate', '--pcs', '0.12', ['--emit=pcs', ...pair]],
+    ['check', '--diagnostics', 'json', pair],
+    ['check', '--color', 'always', pair],
+    ['diff', '--format', 'json', pair],
+    ['survey', '--format', 'json', pair],
+  ])('%s %s', async (command, flag, otherValue, words) => {
+    write(files);
+    const run = (...options: string[]) =>
+      kp2pcm([...(command === 'translate' ? [] : [command]), ...options, ...words]);
+    const withoutOption = await run();
+    expect(withoutOption.stdout).not.toBe('');
+    expect(await run(flag, await readDefault(command, flag))).toEqual(withoutOption);
+    expect(await run(flag, otherValue)).not.toEqual(withoutOption);
+  });
+
+  const readPlan = async (...words: string[]) => JSON.parse((await kp2pcm(['--emit=plan', ...words])).stdout);
+
+  test('--addresses depends on the profile', async () => {
+    write(files);
+    expect(await readDefault('translate', '--addresses')).toBe('single, or migrating with --agents fast');
+    const readResources = async (...options: string[]) => (await readPlan(...options, ...pair)).resources;
+    expect(await readResources()).toEqual(await readResources('--addresses=single'));
+    const fast = await readResources('--agents=fast');
+    expect(fast).toEqual(await readResources('--agents=fast', '--addresses=migrating'));
+    expect(fast).not.toEqual(await readResources('--agents=fast', '--addresses=single'));
+  });
+
+  test('--quorum and --cluster-name depend on the nodes', async () => {
+    write(files);
+    expect(await readDefault('translate', '--quorum')).toBe(
+      'ignore for two nodes without fencing, otherwise stop',
+    );
+    expect(await readDefault('translate', '--cluster-name')).toBe('the node names, such as lb1-lb2');
+    expect((await readPlan(...pair)).cluster).toMatchObject({ quorumPolicy: 'ignore', name: 'lb1-lb2' });
+    expect((await readPlan(...pair, 'lb3.conf')).cluster.quorumPolicy).toBe('stop');
+  });
+});
