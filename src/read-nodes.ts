@@ -109,9 +109,9 @@ function sharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
   const others = shared.length > 1 ? `, and ${shared.length - 1} more` : '';
   return report(readerFindings.includeServesSeveral, {
     summary: `one copy of ${first.file} is used for ${first.names}${others}`,
-    detail: 'If the nodes have different files there, only one of them was read.',
+    detail: 'If this file differs between the nodes, kp2pcm has read only one of its versions.',
     notes: shared.slice(1, 10).map(({ file, names }) => ({ text: `${file} is used for ${names}` })),
-    help: 'give each node its own tree: NODE=NODE, with NODE/etc/keepalived as it is on the node',
+    help: 'give each node its own directory: copy /etc/keepalived of each node to DIR/etc/keepalived, and pass NODE=DIR',
   });
 }
 

@@ -141,7 +141,7 @@ function causeOf(path: string, { sources, diagnostics }: Translation): string | 
   if (lostIncludesOf(path, diagnostics).length > 0) return 'Its included files were not found.';
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   const comment = lines.findIndex((line) => /^\s*[#!].*\bvrrp_instance\s/.test(line));
-  if (comment >= 0) return `Its vrrp_instance on line ${comment + 1} is a comment.`;
+  if (comment >= 0) return `Its vrrp_instance on line ${comment + 1} is commented out.`;
   if (lines.some((line) => line.includes('{'))) return undefined;
   const first = lines.find((line) => line.trim() !== '');
   return first === undefined
@@ -153,10 +153,10 @@ function idleNode({ name, path }: NodeInput, translation: Translation): Diagnost
   const lost = lostIncludesOf(path, translation.diagnostics);
   const remedy = lost[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
-    summary: `${path} has no vrrp_instance, so ${name} could never run an address`,
+    summary: `${path} has no vrrp_instance, so ${name} could never hold a VIP`,
     detail: causeOf(path, translation),
     notes: lost.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
-    help: `${remedy}; if ${name} is to run no addresses, add --bystander ${name}`,
+    help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
   const mistake = mistakeOf(path, translation);
   return mistake ? withMistake(error, mistake) : error;
@@ -168,7 +168,7 @@ export function checkNames(nodes: readonly NodeInput[]): Diagnostic[] {
     .filter(({ name }) => !isNodeName(name))
     .map(({ name, path }) =>
       report(useFindings.badNodeName, {
-        summary: `'${name}' cannot be the name of a node`,
+        summary: `'${name}' is not a valid node name`,
         help: `write the node name: ${quoteText(`NAME=${path}`)}`,
       }),
     );

@@ -79,8 +79,7 @@ export function readRememberedArguments(directory: string, shown: string): Retur
   const { given } = originOf(directory);
   if (given === undefined) {
     const damage = damageOf(readChecksumsText(directory));
-    const why =
-      damage === undefined ? 'does not say from which files it was written' : `cannot be used: ${damage}`;
+    const why = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
     return { problem: `${checksumsName} in '${shown}' ${why}` };
   }
   const found = readArguments(given);
@@ -99,8 +98,8 @@ export function remembered(session: Session, directory: string): Session | Comma
   const missing = found.words.find((word) => !existsSync(resolve(session.io.cwd, splitWord(word).file)));
   if (missing !== undefined)
     return refuse(
-      `${missing} is not in this directory, and '${output}' was written from it`,
-      'start kp2pcm in the directory in which it wrote the bundle, or name the files',
+      `'${output}' was written from ${missing}, which is not in the working directory`,
+      'run kp2pcm in the same working directory as before, or name the files',
     );
   return { ...session, words: found.words, options: { ...found.options, ...session.options } };
 }
@@ -117,7 +116,7 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
     return { problem: 'its arguments are not those of a translation' };
   const { invocation } = parsed;
   const other = Object.keys(invocation.options).find((name) => passing.has(name));
-  return other === undefined ? invocation : { problem: `'--${other}' does not belong there` };
+  return other === undefined ? invocation : { problem: `'--${other}' is not allowed in that line` };
 }
 
 /** Says which options the directory was written with before, if the cluster is another one without them. */
@@ -132,9 +131,9 @@ export async function missedOptions(plan: Plan, directory: string, session: Tran
     const [flag = ''] = argumentsOf([], { [name]: value }, session.io.cwd);
     said.push(
       report(useFindings.optionLeftOut, {
-        summary: `'${session.options.output}' was written with ${flag} before, and now without it`,
-        detail: `No longer set: ${meaningOf(flag.replace(/=.*/s, ''))}.`,
-        help: `to keep it, write the directory again with ${quoteText(flag)}`,
+        summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
+        detail: `This changes the plan. The meaning of the option: ${meaningOf(flag.replace(/=.*/s, ''))}.`,
+        help: `to keep the option, write the directory again with ${quoteText(flag)}`,
       }),
     );
   }
@@ -155,7 +154,7 @@ export function reasonsOfDifference(
   const build = readBuild(directory);
   const altered = alteredFiles(directory).join(', ');
   if (altered !== '')
-    say(`not as kp2pcm wrote it in '${output}': ${altered}`, 'restore the file, or use --overwrite');
+    say(`edited or missing in '${output}': ${altered}`, 'restore the file, or use --overwrite');
   const changed = `the configuration or an option has changed since '${output}' was written`;
   if (isSameBuild(build, thisBuild)) {
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) say(changed);
@@ -169,7 +168,7 @@ export function reasonsOfDifference(
   const other = build ? `kp2pcm ${describe(build)}` : 'an earlier release of kp2pcm';
   const current = describe(thisBuild);
   say(
-    `${other} wrote '${output}', and this is ${current}${hasChanged ? '' : ': that alone may be the difference'}`,
+    `${other} wrote '${output}', and this is ${current}${hasChanged ? '' : ': this alone may explain the difference'}`,
   );
   return said;
 }

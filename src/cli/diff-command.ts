@@ -47,7 +47,7 @@ function givenName({ files }: DiffSide, { io, options }: Session): string | unde
 
 function differentNodes(old: string, next: string): CommandResult {
   return wrongUse(useFindings.notComparable, {
-    summary: `${old} and ${next} are for different nodes, not an old and a new state of the cluster`,
+    summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
     help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
   });
 }
@@ -94,7 +94,7 @@ function diffSide(word: string, cwd: string): DiffSide {
     /^[^.=][^=]*\.conf$/.test(name) && statusOf(join(path, name))?.isFile();
   const found = directories.length > 0 ? directories : names.filter(isConfiguration);
   if (found.length === 0)
-    return { word, files: [], problem: 'contains neither files written with -o nor a configuration' };
+    return { word, files: [], problem: 'is not an output directory and contains no configuration' };
   const nodeOf = (name: string) => (directories.length > 0 ? name : name.replace(/\.conf$/, ''));
   return { word, files: found.map((name) => `${nodeOf(name)}=${join(path, name)}`) };
 }

@@ -236,6 +236,6 @@ export function savedText(path: string): string {
 export function damageOf(text: string): string | undefined {
   if (text.includes('\0')) return 'it was saved as UTF-16: save it as UTF-8';
   if (/^(?:<{7}|>{7}) /m.test(text))
-    return 'a merge was not finished in it: keep one version, or write the directory again with -o';
+    return 'it contains an unresolved merge conflict: keep one version, or write the directory again with -o';
   return undefined;
 }

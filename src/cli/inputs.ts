@@ -67,7 +67,9 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
     // An unset variable of a shell leaves this behind.
     ...words
       .filter((word) => word === '' || word.endsWith('='))
-      .map((word) => report(useFindings.wrongUse, { summary: `'${word}' names no file` })),
+      .map((word) =>
+        report(useFindings.wrongUse, { summary: `the argument '${word}' contains no file name` }),
+      ),
     ...nameless.map(({ word }) =>
       report(useFindings.noNodeName, {
         summary: `the node name for '${word}' is missing`,
@@ -206,9 +208,9 @@ export async function readCompanionFile(
   const { value, diagnostics } = readCompanion(content.text, name);
   const isEmpty = content.text.trim() === '';
   const found = report(companionFindings.foundByItself, {
-    summary: `${name} is read as the settings file`,
+    summary: `${name} was found and is used`,
     detail: `It is in the common directory of the given configurations${isEmpty ? ', and is empty' : ''}.`,
-    help: 'use --companion FILE for another file, or --no-companion for none',
+    help: 'use --companion FILE to read another file, or --no-companion to read none',
   });
   return {
     path,
@@ -243,7 +245,7 @@ export function companionsNotRead(
       : names.filter(isNearlyCompanion);
     const [reason, remedy] = isNamed
       ? ['it is not in the common directory of the configurations', 'move']
-      : [`the settings file must be named ${companionName}`, 'rename'];
+      : [`the file must be named ${companionName}`, 'rename'];
     return meant.map((name) => {
       const path = relative(cwd, join(directory, name));
       return report(companionFindings.nearlyNamed, {
@@ -269,7 +271,7 @@ function nameOf(path: string, root: string): string {
 const reasons: Readonly<Record<Unreadable, string>> = {
   missing: 'it does not exist',
   directory: 'it is a directory',
-  forbidden: 'the permissions do not allow it',
+  forbidden: 'permission is denied',
   special: 'it is not a regular file',
   executable: 'it is a program',
   binary: 'it is not a text file',

@@ -71,8 +71,8 @@ export async function restoreSession(directory: string, session: Session): Promi
   }));
   if (candidates.length === 0)
     return wrongUse(useFindings.notRemembered, {
-      summary: `'${shown}' was written from ${files.join(', ')}, and not all of these files were found`,
-      detail: 'kp2pcm looked in the working directory and in the directories above the output directory.',
+      summary: `'${shown}' was written from ${files.join(', ')}, but not all of these files were found`,
+      detail: 'kp2pcm searched the working directory and the directories above the output directory.',
       help,
     });
   const [chosen, ...others] =

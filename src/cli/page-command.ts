@@ -11,7 +11,7 @@ export async function runPage(session: Session): Promise<CommandResult> {
   const page = session.io.page?.();
   if (page === undefined)
     return wrongUse(useFindings.noPage, {
-      summary: 'kp2pcm.html is not next to the program',
+      summary: 'kp2pcm.html is missing from the directory of the program',
       help: 'install kp2pcm again, or run `npm run build:page` in a clone',
     });
   if (session.words.length === 0) return printed(page);
@@ -22,7 +22,7 @@ export async function runPage(session: Session): Promise<CommandResult> {
   if (cut)
     return wrongUse(useFindings.noPage, {
       summary: `${cut.name} has a line of more than ${shownCharacters} characters`,
-      help: 'break the line, or open the file in the page',
+      help: 'split the line, or run kp2pcm page without files and open the file in the browser',
     });
   const files = sources.map(({ name, lines }): GivenPage['files'][number] => {
     const names = input.nodes.filter(({ path, named }) => path === name && named).map((node) => node.name);

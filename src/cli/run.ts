@@ -53,7 +53,9 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     }
     const { presentation } = parsed;
     if (argv.length === 0) {
-      io.stderr.write(`Usage: kp2pcm [options] [NODE=]FILE...\n\n${examples}\nMore: kp2pcm --help\n`);
+      io.stderr.write(
+        `Usage: kp2pcm [options] [NODE=]FILE...\n\n${examples}\nFor all options and commands, run kp2pcm --help\n`,
+      );
       return exitCodes.wrongUse;
     }
     const result =

@@ -96,13 +96,19 @@ function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
     [fates.get('manual') ?? 0, 'to be done manually'],
     [fates.get('unknown') ?? 0, 'unknown'],
     [said.filter(isNotAsWritten).length, 'not used as written'],
-    [said.filter(({ code }) => doubtfulIncludes.has(code)).length, 'in doubt about included files'],
+    [
+      said.filter(({ code }) => doubtfulIncludes.has(code)).length,
+      'with included files that are missing or uncertain',
+    ],
   ] as const;
   const found = counts.filter(([count]) => count > 0).map((words) => words.join(' '));
   if (found.length === 0) return [];
-  const summary = `not exact: ${found.join(', ')}`;
+  const summary = `the translation is not exact: ${found.join(', ')}`;
   return [
-    report(useFindings.notStrict, { summary, help: 'the other messages and --emit report show which' }),
+    report(useFindings.notStrict, {
+      summary,
+      help: 'see the other messages and MIGRATION.md (--emit report) for details',
+    }),
   ];
 }
 
@@ -147,15 +153,18 @@ async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<C
     case 'foreign':
       return wrongUse(useFindings.foreignFile, {
         summary: `'${result.name}' in '${output}' was not written by kp2pcm`,
-        detail: 'The directory has no plan.json of kp2pcm, so nothing was written.',
+        detail: 'The directory has no plan.json from kp2pcm, so nothing was written.',
         help: 'choose another directory, or move the file',
       });
   }
 }
 
 function copyKept(copy: string): Diagnostic {
-  const summary = `${copy} is a copy of the former file, which may have been edited`;
-  return report(useFindings.copyKept, { summary, help: 'copy your changes from it, and delete it' });
+  const summary = `${copy} is a copy of the replaced file, which may have been edited`;
+  return report(useFindings.copyKept, {
+    summary,
+    help: 'copy your changes to the new file, then delete the copy',
+  });
 }
 
 /** Names the lines that differ from what kp2pcm wrote, or, if this version cannot write that again, from what it writes now. */
@@ -185,9 +194,9 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
       exitCode: exitCodes.different,
       diagnostics: [
         report(useFindings.bundleDiffers, {
-          summary: `the files in '${output}' have the line ends of Windows, with which no script runs`,
-          detail: 'Git changes them where core.autocrlf is set.',
-          help: `write "* text eol=lf" to ${join(output, '.gitattributes')}, and the directory again with -o`,
+          summary: `the files in '${output}' have Windows line endings, so the scripts cannot run`,
+          detail: 'Git converts the line endings if core.autocrlf is set.',
+          help: `write "* text eol=lf" to ${join(output, '.gitattributes')}, then write the directory again with -o`,
         }),
       ],
     };

@@ -80,7 +80,7 @@ function meantInstead(path: string, cwd: string): string | undefined {
   if (status?.isDirectory()) {
     const files = (namesIn(path) ?? []).filter((name) => name.endsWith('.conf'));
     return files.length === 0
-      ? 'no configuration is in it'
+      ? 'the directory contains no configuration'
       : `name the files in it: ${files.map((name) => quoteText(pathFrom(cwd, join(path, name)))).join(' ')}`;
   }
   if (status) return undefined;

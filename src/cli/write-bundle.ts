@@ -164,7 +164,7 @@ function replaceAll(
         else rmSync(join(directory, name), { force: true });
       }
     } catch (second) {
-      const reasons = `${reasonOf(error)}; the former files could not be restored either (${reasonOf(second)})`;
+      const reasons = `${reasonOf(error)}; the previous files could not be restored either (${reasonOf(second)})`;
       throw new FormerFilesLeft(`${reasons} and are in ${staging}`);
     }
     throw error;

@@ -18,7 +18,7 @@ import { clusterFindings } from './findings.ts';
 import { findHealthyPriorities, type HealthyPriority } from './healthy-priorities.ts';
 import { createSeparationTest } from './host-groups.ts';
 
-export const onOneNode = 'After the migration this is over: Pacemaker runs the addresses on one node.';
+export const onOneNode = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
 /** Where a line of the instance is; its first one if there is none. */
 export function placeOf({ configured }: Member, line?: BoundDirective): Span {
@@ -48,12 +48,12 @@ function names({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (!other || !first) return undefined;
   return report(clusterFindings.namesDiffer, {
     summary: `${name} of ${first.node} is called ${other.configured.name} on ${other.node}`,
-    detail: `Keepalived does not compare the names: it is one instance anyway. Pacemaker's group is called ${name}.`,
+    detail: `Keepalived does not compare the names, so this is still one instance. The resource group in Pacemaker is called ${name}.`,
     at: argumentSpan(first.configured.directive),
     notes: [
       { text: `${other.node}: ${other.configured.name}`, at: argumentSpan(other.configured.directive) },
     ],
-    help: 'if they are two instances, give them different addresses and identifiers',
+    help: 'if they are two instances, give them different VIPs and virtual_router_ids',
   });
 }
 
@@ -62,7 +62,7 @@ function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
   return report(clusterFindings.versionsDiffer, {
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
-    detail: 'Each drops the other’s adverts: both become master.',
+    detail: 'Each node drops the adverts of the other, so both become master (split brain).',
     after: onOneNode,
     ...inTurn(
       members,
@@ -99,13 +99,16 @@ function authentication(
   const sameType = first.type === other.type;
   return report(clusterFindings.authenticationDiffers, {
     summary: sameType
-      ? `${name} has another password on ${other.node} than on ${first.node}`
+      ? `${name} has a different password on ${other.node} than on ${first.node}`
       : `${name} has auth_type ${first.type} on ${first.node} and ${other.type} on ${other.node}`,
-    detail: `Each drops the adverts of the other: both become master.${sameType ? ' Only the first eight bytes of a password are compared.' : ''}`,
+    detail: `Each node drops the adverts of the other, so both become master (split brain).${sameType ? ' Only the first eight bytes of a password are compared.' : ''}`,
     after: onOneNode,
     at: first.at,
     notes: [
-      { text: `${other.node}: ${sameType ? 'another password' : `auth_type ${other.type}`}`, at: other.at },
+      {
+        text: `${other.node}: ${sameType ? 'a different password' : `auth_type ${other.type}`}`,
+        at: other.at,
+      },
     ],
     help: 'use the same authentication on all nodes, or none',
   });
@@ -124,7 +127,7 @@ function tracking({ name, members }: FailoverInstance): Diagnostic[] {
     if (without.length === 0 || !entry) return [];
     return report(clusterFindings.trackedOnSomeNodes, {
       summary: `${name} tracks ${script} on ${nodesOf(tracking)} only`,
-      detail: `On ${nodesOf(without)} the addresses can stay or arrive whatever the result of the check is.`,
+      detail: `The VIPs can stay on ${nodesOf(without)}, or move there, regardless of the result of the check.`,
       at: entry.from.directive.span,
       notes: without.map((member) => ({ text: `${member.node} does not track it`, at: placeOf(member) })),
       help: 'track it on all nodes, unless they are meant to differ',
@@ -154,17 +157,17 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
   if (isLacking)
     return report(clusterFindings.nopreemptNotOnLowerNode, {
       summary: `nopreempt of ${name} is missing on ${nodes}`,
-      detail: `It makes no difference as long as no other node has a lower priority than ${first.node}.`,
+      detail: `This has no effect as long as no other node has a lower priority than ${first.node}.`,
       at: placeOf(highest, highest.configured.preempts.from),
       notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: placeOf(member) })),
-      help: `write nopreempt on ${nodes} too, so that a change of the priorities does not change this`,
+      help: `write nopreempt on ${nodes} too, so that the behaviour stays the same if the priorities change`,
     });
   const line = first.configured.preempts.from;
   return (
     line &&
     report(clusterFindings.nopreemptOnLowerNode, {
       summary: `nopreempt of ${name} is only on ${nodes}, which has the lower priority`,
-      detail: `It only prevents a node from taking the addresses from one with a lower priority: ${highest.node} still takes them back when it returns. The translation does the same.`,
+      detail: `nopreempt only prevents a node from taking over the VIPs from a node with a lower priority. ${highest.node} still takes the VIPs back when it recovers. The translation does the same.`,
       at: line.directive.span,
       notes: [
         {
@@ -172,7 +175,7 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
           at: placeOf(highest, highest.configured.priority.from),
         },
       ],
-      help: `if ${highest.node} must not take them back, write nopreempt there, with state BACKUP`,
+      help: `to prevent the failback, write nopreempt and state BACKUP on ${highest.node}`,
     })
   );
 }
@@ -247,14 +250,14 @@ function sameFile({ of, copy }: Copy): Diagnostic {
   const nodes = `${of.node} and ${copy.node}`;
   const sending = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
   const today = sending
-    ? ` If they really have this file: ${sending.sourceAddress.value?.text} is the source of their adverts. ${effectOfSharedSource(sending, copy.release)}`
+    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${effectOfSharedSource(sending, copy.release)}`
     : '';
   return report(clusterFindings.sameFile, {
     summary:
       of.file === copy.file
         ? `${nodes} have the same file: ${copy.file}`
-        : `${of.file} and ${copy.file} do not differ, not even in the address of the node`,
-    detail: `No node is preferred then, and Pacemaker chooses the first one itself.${today}`,
+        : `${of.file} and ${copy.file} are identical, including the node’s own address`,
+    detail: `Neither node is preferred, so Pacemaker decides where the VIPs start.${today}`,
     help: `give the file of each node: ${of.node}=FILE ${copy.node}=FILE`,
   });
 }
@@ -281,7 +284,7 @@ function swapped(configurations: readonly NodeConfiguration[]): Diagnostic | [] 
   return report(clusterFindings.swappedFiles, {
     summary: pairs.join(', and '),
     detail:
-      'If the files are swapped, another node than before is preferred, and each has the checks of the other.',
+      'If the files are swapped, the cluster prefers the wrong node, and each node gets the checks of the other.',
     notes,
     help: `give each node its own file${found === byFile ? '' : ', or correct router_id'}`,
   });
@@ -358,10 +361,10 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
 
 function withoutInstance({ node, file, directives: [first] }: NodeConfiguration): Diagnostic {
   return report(clusterFindings.missingOnNode, {
-    summary: `${file} has no vrrp_instance: ${node} never gets an address`,
-    detail: 'The translation excludes it.',
+    summary: `${file} has no vrrp_instance: ${node} never holds a VIP`,
+    detail: 'The translation keeps all VIPs off this node.',
     at: first?.directive.span,
-    help: 'if it should have addresses, configure the instances there as well',
+    help: 'if the node should hold VIPs, configure the instances there as well',
   });
 }
 
@@ -372,7 +375,7 @@ function partOfSyncGroup(group: string, { name, members }: FailoverInstance, nod
   return report(clusterFindings.partOfSyncGroup, {
     summary: `${name} of sync group ${group} is not configured on ${without.join(', ')}`,
     detail:
-      'With Keepalived such a node can have the other instances while another node has this one. Pacemaker keeps all together, on any of the nodes.',
+      'With Keepalived, such a node can be master of the other instances while another node is master of this one. Pacemaker keeps all instances together, and can run them on any of the nodes.',
     at: members[0]?.configured.directive.directive.span,
     help: 'configure all instances of the group on each of its nodes',
   });
@@ -383,10 +386,10 @@ function routerIds({ name, members }: FailoverInstance) {
   if (ids.size < 2) return undefined;
   return report(clusterFindings.routerIdsDiffer, {
     summary: `${name} has virtual_router_ids ${[...ids].join(' and ')} on different nodes`,
-    detail: 'The nodes ignore each other’s adverts: each has the addresses.',
+    detail: 'The nodes ignore each other’s adverts, so each of them holds the VIPs (split brain).',
     after: onOneNode,
     ...settings(members, 'virtual_router_id', ({ virtualRouterId }) => virtualRouterId),
-    help: 'if these are one instance, correct the identifier; if not, give them different addresses',
+    help: 'if this is one instance, correct the virtual_router_id; otherwise give the instances different VIPs',
   });
 }
 
@@ -414,21 +417,21 @@ function differingLists(
     return texts.length > 0 ? `${member.node} lacks ${texts.slice(0, 5).join(', ')}${more}` : [];
   });
   const counts = excluded
-    ? 'An excluded address is not in the adverts; each node uses its own list.'
+    ? 'Adverts do not contain excluded VIPs, so each node uses its own list.'
     : comparesAddresses(release)
-      ? 'A node ignores adverts with other addresses than its own, so both become master.'
-      : 'One node is master, and has only the addresses of its own list.';
+      ? 'A node ignores adverts whose VIPs differ from its own, so both nodes become master (split brain).'
+      : 'One node is master, and holds only the VIPs in its own list.';
   return report(clusterFindings.addressesDiffer, {
-    summary: `${name} has ${excluded ? 'excluded addresses that differ' : 'other addresses'} on different nodes: ${lacks.join('; ')}`,
-    detail: `${counts} Pacemaker runs the addresses of all lists.`,
+    summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${lacks.join('; ')}`,
+    detail: `${counts} Pacemaker runs the VIPs of all lists.`,
     after:
-      !excluded && comparesAddresses(release) ? 'After the migration only one node has them.' : undefined,
+      !excluded && comparesAddresses(release) ? 'After the migration, only one node holds them.' : undefined,
     at: shown.first.from.directive.span,
     notes: shown.without.map((member) => ({
-      text: `the addresses of ${member.node} are here`,
+      text: `the VIPs of ${member.node} are listed here`,
       at: placeOf(member, member.configured.addresses.find((address) => address.excluded === excluded)?.from),
     })),
-    help: 'list the same addresses on all nodes',
+    help: 'list the same VIPs on all nodes',
   });
 }
 
@@ -442,9 +445,9 @@ function prefixes({ addresses }: FailoverInstance): Diagnostic[] {
     const where = twice ? `in another line of ${other.node}` : `on ${other.node}`;
     return report(clusterFindings.prefixesDiffer, {
       summary: `${first.address.text} has prefix /${first.prefixLength} here and /${other.configured.prefixLength} ${where}`,
-      detail: `Pacemaker uses /${first.prefixLength} everywhere.`,
+      detail: `Pacemaker uses /${first.prefixLength} on all nodes.`,
       at: first.from.directive.span,
-      notes: [{ text: `${other.node} has it here`, at: other.configured.from.directive.span }],
+      notes: [{ text: `${other.node} lists it here`, at: other.configured.from.directive.span }],
       help: twice ? 'list it once' : 'give it the same prefix length on all nodes',
     });
   });
@@ -476,7 +479,7 @@ function equalPriorities(
   const isWrittenAlike = top.every(({ configured }) => configured.priority.value === written);
   return report(clusterFindings.equalPriorities, {
     summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${nodesOf(top, ' and ')}`,
-    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${displacing(top, release, ranking)}, and chooses the first node itself.`,
+    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${displacing(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
     ...settings(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
@@ -486,11 +489,11 @@ function equalPriorities(
 function displacing(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
-    const from = ownersGiveWay(release) ? 'the other' : 'one with a lower source address';
-    return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER a node that starts takes the addresses from ${from}; Pacemaker leaves them where they are`;
+    const from = ownersGiveWay(release) ? 'the other node' : 'a node with a lower source address';
+    return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
   }
   const until = !isOwner && equal.some(hasWeight) ? ' until a weight changes a priority' : '';
-  return `The addresses stay where they are${until}; Pacemaker also leaves them there${until && ' until then'}`;
+  return `The VIPs stay on the active node${until}, both with Keepalived and with Pacemaker`;
 }
 
 function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): Diagnostic | undefined {
@@ -499,7 +502,7 @@ function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): 
   if (other)
     return report(clusterFindings.severalMasters, {
       summary: `${name} is MASTER on ${nodesOf(all, ' and ')}`,
-      detail: 'The state only says how a node starts; priorities decide.',
+      detail: 'The state line only sets the initial state. The priorities decide which node becomes master.',
       isMinor: true,
       ...settings(all, 'state', ({ state }) => state),
       help: 'write state MASTER only on the node with the highest priority, or BACKUP on all',
@@ -509,11 +512,11 @@ function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): 
     summary: `${name} is MASTER on ${master.node}, but ${top.node} has the higher priority`,
     detail: `${explainWeights([master, top], priorityOf)}${
       top.configured.preempts.value
-        ? 'The highest priority takes the addresses; the translation follows the priorities.'
-        : `With nopreempt ${top.node} leaves the addresses where they are when it returns. The translation does the same, and otherwise follows the priorities.`
+        ? 'The node with the highest priority takes over the VIPs. The translation follows the priorities.'
+        : `Because of nopreempt, ${top.node} does not take the VIPs back when it recovers. The translation does the same, and otherwise follows the priorities.`
     }`,
     ...settings([master, top], 'priority', ({ priority }) => priority),
-    help: `if ${master.node} should have the addresses, give it the highest priority`,
+    help: `if ${master.node} should hold the VIPs, give it the highest priority`,
   });
 }
 
@@ -522,7 +525,8 @@ function intervals({ name, members }: FailoverInstance): Diagnostic | undefined 
   if (values.size < 2 || members.some(({ configured }) => configured.version.value === 3)) return undefined;
   return report(clusterFindings.intervalsDiffer, {
     summary: `${name} has advert_int ${[...values].join(' and ')} on different nodes`,
-    detail: 'A version 2 node drops adverts with another interval: both become master.',
+    detail:
+      'With VRRP version 2, a node drops adverts that have a different interval, so both nodes become master (split brain).',
     after: onOneNode,
     ...settings(members, 'advert_int', ({ advertIntervalMs: ms }) => ({ ...ms, value: ms.value / 1000 })),
     help: 'use one advert_int on all nodes',
@@ -533,9 +537,10 @@ function missing({ name, members }: FailoverInstance, without: readonly string[]
   if (without.length === 0) return undefined;
   return report(clusterFindings.missingOnNode, {
     summary: `${name} is not configured on ${without.join(', ')}`,
-    detail: 'Those nodes never get its addresses; the translation excludes them.',
+    detail:
+      'A node without the instance never holds its VIPs. The translation keeps the VIPs off such a node.',
     at: members[0]?.configured.directive.directive.span,
-    help: 'if they should, configure the instance there as well',
+    help: 'if the node should hold these VIPs, configure the instance there as well',
   });
 }
 

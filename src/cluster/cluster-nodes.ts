@@ -59,7 +59,7 @@ function onlyOneNode(configuration: NodeConfiguration, assumed: readonly Cluster
   const names = assumed.map(({ name }) => name).join(', ');
   return report(clusterFindings.peersUnknown, {
     summary: `only ${configuration.file} is given: the names and priorities of its peers are not known`,
-    detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with a score ${master ? 'just below a MASTER and equal to a BACKUP' : 'equal to this node’s'}. migrate.sh asks for the real names, or takes them from --peer NAME.`,
+    detail: `The scripts assume ${assumed.length === 1 ? 'one peer' : `${assumed.length} peers`} (${names}) with ${master ? 'a score just below this node’s where it is MASTER, and the same score where it is BACKUP' : 'the same score as this node'}. migrate.sh asks for the real names, or takes them from --peer NAME.`,
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',
   });
@@ -202,8 +202,8 @@ function needsSource({ unicastPeers }: VrrpInstance, release: Release): boolean 
 /** Seen with two daemons on one wire (2.2.7). The kernel drops what comes from an address of its own. */
 export function effectOfSharedSource(configured: VrrpInstance, release: Release): string {
   return needsSource(configured, release)
-    ? 'Only one node can have it: on the others Keepalived stays in FAULT today and never takes over.'
-    : 'Only one node can have it, and receives no adverts from it: today several nodes can be master.';
+    ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
+    : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
 /** One message for an instance, whatever else follows from its addresses. */
@@ -217,17 +217,17 @@ export function wrongSource(
     ([instance, some]) => `${instance} on ${some.map(({ node }) => node).join(' and ')}`,
   );
   const today = isVirtual
-    ? 'A node has it only as master: today Keepalived stays in FAULT there and never takes over.'
+    ? 'A node has this address only while it is master. So today Keepalived stays in FAULT there and never takes over.'
     : effectOfSharedSource(first.configured, release);
   return report(clusterFindings.wrongSource, {
     summary: `${first.source.text} is ${isVirtual ? 'a virtual address, and ' : ''}the source address of ${whose.join(' and ')}`,
     detail: today,
-    after: `After the migration each of the nodes can have the addresses of ${first.instance}.`,
+    after: `After the migration, each of the nodes can hold the VIPs of ${first.instance}.`,
     at: first.configured.sourceAddress.from?.directive.span,
     notes: all.slice(1).flatMap(({ node, source, configured: { sourceAddress } }) => {
       const at = sourceAddress.from?.directive.span;
       return at ? { text: `${node} sends from ${source.text}`, at } : [];
     }),
-    help: `write each node’s own address; if a node is not to have the addresses, remove ${first.instance} from its file`,
+    help: `write each node’s own address; if a node should never hold the VIPs, remove ${first.instance} from its file`,
   });
 }

@@ -309,9 +309,9 @@ function idle(group: ElectionGroup, index: number, object: TrackedObject): Diagn
   const enough = enoughWeight(group, index, object);
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
-    detail: `While it fails there the addresses stay: ${reasonOf(group, index, object)}.`,
+    detail: `The VIPs stay on that node when the check fails: ${reasonOf(group, index, object)}.`,
     at: from[0],
-    help: `if its failure should move them, give it ${enough}weight 0: then a node gives them up while it fails there`,
+    help: `to cause a failover, give the check ${enough}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });
 }
 
@@ -320,11 +320,11 @@ function reasonOf({ contenders }: ElectionGroup, index: number, object: TrackedO
     ({ priority, tracked }) =>
       priority === ownerPriority && tracked.some((candidate) => isSame(candidate, object)),
   );
-  if (isOwners) return 'with priority 255 Keepalived ignores weights';
+  if (isOwners) return 'Keepalived ignores weights on a node with priority 255';
   const others = contenders.filter((_, place) => place !== index);
   return others.every(({ members }) => members.some(({ preempts }) => !preempts))
-    ? 'with nopreempt no other node takes them, even with a higher priority'
-    : `with weight ${object.weight} no other node gets a higher priority`;
+    ? 'because of nopreempt, no other node takes over, even with a higher priority'
+    : `with weight ${object.weight}, no other node gets a higher priority`;
 }
 
 /** The weights with which the failure would move the addresses, of the same sign if there are any; empty where none would. */

@@ -40,7 +40,7 @@ export function join(
       directives.some(({ keywords }) => keywords[0] === 'virtual_server'),
     );
     const detail = balances
-      ? 'It only balances load: such a node keeps Keepalived, and there is no address for Pacemaker.'
+      ? 'This configuration only balances load. There is no VIP for Pacemaker to manage, so the node can keep using Keepalived.'
       : undefined;
     diagnostics.push(
       report(clusterFindings.nothingToMove, {
@@ -88,8 +88,8 @@ function tieTogether(
       if (first && (added.length > 0 || tied.length !== members.length)) {
         diagnostics.push(
           report(clusterFindings.syncGroupsDiffer, {
-            summary: `vrrp_sync_group ${configured.name} of ${node} has other members than that of ${first.node}`,
-            detail: 'Pacemaker keeps all of them together, on every node.',
+            summary: `vrrp_sync_group ${configured.name} of ${node} has different members than the sync group of ${first.node}`,
+            detail: 'Pacemaker keeps all of these instances together on every node.',
             at: configured.directive.directive.span,
             help: 'make the members the same on all nodes',
           }),

@@ -58,7 +58,7 @@ export function findOwnPeers(
             : 'The address belongs either to this node or to its peer. One of the two instances therefore stays in FAULT, or its adverts do not reach the peer.',
         after: 'The cluster does not use adverts, but Corosync’s addresses can come from these lines.',
         at: peer.from.directive.span,
-        notes: [{ text: `${own.instance.name} has it here`, at: own.from.directive.span }],
+        notes: [{ text: `${own.instance.name} uses the address here`, at: own.from.directive.span }],
         help: 'write this node’s fixed address in unicast_src_ip and those of the other nodes in unicast_peer, in every instance',
       }),
     );

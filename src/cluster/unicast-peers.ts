@@ -44,7 +44,8 @@ function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
   if (unicast.length === 0) return [];
   return report(clusterFindings.transportDiffers, {
     summary: `${name} uses unicast on ${nodesOf(unicast)} only`,
-    detail: 'The others use the multicast group and do not receive its adverts: both become master.',
+    detail:
+      'The other nodes use the multicast group and do not receive the unicast adverts, so several nodes become master (split brain).',
     after: onOneNode,
     ...inTurn(
       members,
@@ -99,7 +100,7 @@ function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
   const texts = new Map(known.map((address) => [addressKey(address), address.text]));
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
-    summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${nodesOf(members, ' and ')}: a node lists itself, and none the other`,
+    summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${nodesOf(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: noAdverts,
     after: onOneNode,
     ...inTurn(
@@ -111,7 +112,8 @@ function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
   });
 }
 
-const noAdverts = 'A node that is not listed receives no adverts and can become master beside another one.';
+const noAdverts =
+  'A node that is not listed receives no adverts and can become a second master (split brain).';
 const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
 
 /** Peers that none of the given files has as a source; reported only if the source of every node is known. */
@@ -132,7 +134,7 @@ function unknownPeers(
   return [...groupedBy(missing, ({ address }) => addressKey(address)).values()].map(
     ([{ node, address, from }]) =>
       report(clusterFindings.peerNotGiven, {
-        summary: `the unicast peer ${address.text} of ${node} has no configuration here`,
+        summary: `the unicast peer ${address.text} of ${node} is not among the given nodes`,
         detail: 'The cluster would be set up without that node.',
         at: from.directive.span,
         help: 'give its file as well, or remove the peer if it no longer exists',

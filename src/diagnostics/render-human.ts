@@ -154,7 +154,10 @@ function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
     if (others.length === 0) return first;
     const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
     const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
-    return { ...first, notes: [{ text: `the same in ${places.slice(0, mostPlaces).join(', ')}${more}` }] };
+    return {
+      ...first,
+      notes: [{ text: `the same applies to ${places.slice(0, mostPlaces).join(', ')}${more}` }],
+    };
   });
 }
 
@@ -278,5 +281,5 @@ function renderTally(diagnostics: readonly Diagnostic[]): string {
   const [code, ...others] = new Set(diagnostics.map((diagnostic) => diagnostic.code));
   const counts = Object.entries(countSeverities(diagnostics)).filter(([, count]) => count > 0);
   const said = counts.map(([severity, count]) => `${count} ${severity}${count === 1 ? '' : 's'}`).join(', ');
-  return `${said}. What a code means: kp2pcm explain ${others.length === 0 ? code : 'CODE'}`;
+  return `${said}. For an explanation, run: kp2pcm explain ${others.length === 0 ? code : 'CODE'}`;
 }

@@ -78,7 +78,7 @@ export function addressChanges(earlier: Plan, after: Plan): string[] {
       const node = usualNode(before, member.instance);
       return `${nameOf(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
     });
-  const stay = staying.length === 0 ? [] : [`where they are, without a break: ${staying.join(' ')}`];
+  const stay = staying.length === 0 ? [] : [`stay where they are, without downtime: ${staying.join(' ')}`];
   return [...changed, ...removed, ...stay].map(visibleLine);
 }
 
@@ -126,25 +126,24 @@ function changeOf(former: Member, now: Member, later: string | undefined): strin
   const node = usualNode(former.plan, former.instance);
   const { group } = now.instance;
   const regrouped =
-    former.instance.group === group ? '' : `it now belongs to ${group}, before to ${former.instance.group}`;
+    former.instance.group === group ? '' : `it now belongs to ${group} instead of ${former.instance.group}`;
   if (node !== later) {
     const isLost = node !== undefined && !now.instance.nodes.some((holder) => holder.node === node);
     const lost = isLost && `${node} is no longer a node of ${group}`;
-    const why = regrouped || lost || `${later} has the highest score of ${group}`;
+    const why = regrouped || lost || `${later} has the highest score for ${group}`;
     const isMigrating = contentsOf(now.plan).migrating.has(now.address.resource);
-    const cost = isMigrating ? 'without a break' : 'and is away for a moment';
+    const cost = isMigrating ? 'without downtime' : 'with a short downtime';
     return node === undefined
-      ? `${name} moves to ${later}, ${cost}${isMigrating ? '' : ' if it was elsewhere'}: ${why}`
+      ? `${name} moves to ${later}, ${cost}${isMigrating ? '' : ' if it was on another node'}: ${why}`
       : `${name} moves from ${node} to ${later ?? 'another node'}, ${cost}: ${why}`;
   }
   const on = node === undefined ? '' : ` on ${node}`;
   const more = regrouped && `; ${regrouped}`;
   const place = placeOn(now, node);
-  if (placeOn(former, node) !== place)
-    return `${name}${on} becomes ${place}, and is away for a moment${more}`;
+  if (placeOn(former, node) !== place) return `${name}${on} becomes ${place}, with a short downtime${more}`;
   const why = restartOf(former, now, node);
-  if (why !== undefined) return `${name} starts again${on}, and is away for a moment: ${why}${more}`;
-  return (more && `${name} stays${on}, without a break${more}`) || undefined;
+  if (why !== undefined) return `${name} restarts${on}, with a short downtime: ${why}${more}`;
+  return (more && `${name} stays${on}, without downtime${more}`) || undefined;
 }
 
 function placeOn({ address: { interfaces, prefixLength } }: Member, node = ''): string {
@@ -171,7 +170,7 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
       // A shared resource only adds and removes what differs.
       if (!old || !fresh || [listAgent, migratingAgent].includes(fresh['agent'] ?? '')) return undefined;
       const changed = Object.keys({ ...old, ...fresh }).filter((name) => old[name] !== fresh[name]);
-      return changed.length === 0 ? undefined : `another ${changed.join(', ')} of ${id}`;
+      return changed.length === 0 ? undefined : `${id} gets a new ${changed.join(', ')}`;
     })
     .find((why) => why !== undefined);
 }

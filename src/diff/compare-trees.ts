@@ -78,7 +78,7 @@ function describeNewCluster({ plan }: Compared): string[] {
 
 function describePlan(plan: Plan): string[] {
   const vips = [...new Set(contentsOf(plan).addresses.map(({ address }) => address))];
-  const faults = (plan.faults ?? []).map(({ summary }) => `Wrong today: ${summary}.`);
+  const faults = (plan.faults ?? []).map(({ summary }) => `Existing problem: ${summary}.`);
   const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
   return [
     ...(vips.length > 0 ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${listOf(vips)}.`] : []),

@@ -8,7 +8,7 @@ export function describeFaultChanges(before: Plan, after: Plan): string[] {
     return (plan.faults ?? []).map(({ summary }) => summary).filter((summary) => !known.has(summary));
   };
   return [
-    ...onlyIn(after, before).map((summary) => `Newly reported as wrong under Keepalived: ${summary}.`),
-    ...onlyIn(before, after).map((summary) => `Not reported any more: ${summary}.`),
+    ...onlyIn(after, before).map((summary) => `New problem in the Keepalived configuration: ${summary}.`),
+    ...onlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
   ].map(visibleLine);
 }

@@ -34,7 +34,7 @@ export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderWishe
   }
   const omitted = trees.clusters.length - shown.length;
   if (omitted > 0)
-    parts.push(`${omitted} more do not fit into a comment; see \`kp2pcm diff --recursive\`.\n`);
+    parts.push(`${omitted} more clusters do not fit into a comment; see \`kp2pcm diff --recursive\`.\n`);
   return parts.join('\n');
 }
 
@@ -75,7 +75,7 @@ function listChangedAreas(comparison: ClusterComparison): string[] {
     ...(edited.length > 0 ? ['edited files'] : []),
   ];
   return [
-    ...(areas.length === 0 && artefacts.length > 0 ? ['only texts'] : areas),
+    ...(areas.length === 0 && artefacts.length > 0 ? ['only comments and wording'] : areas),
     ...(state === 'out-of-date' ? ['not regenerated'] : []),
     ...(state === 'cannot-regenerate' ? ['cannot be regenerated'] : []),
   ];

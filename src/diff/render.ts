@@ -44,7 +44,7 @@ function sentencesOf(
   { texts }: RenderWishes,
 ): readonly string[] {
   const warnings = [
-    ...(edited.length > 0 ? [`Missing, or not as kp2pcm wrote them: ${edited.join(', ')}.`] : []),
+    ...(edited.length > 0 ? [`These files are missing or were edited: ${edited.join(', ')}.`] : []),
     ...losses,
     ...faults,
   ];
@@ -58,9 +58,9 @@ function sentencesOf(
     changes
       ? edited.length + code.length + faults.length > 0
         ? 'The plan stays the same.'
-        : 'The cluster stays the same. Only texts differ: comments, reasons, line numbers.'
-      : 'The changes for the cluster are not known: there is no former plan.json to compare with.',
-    ...(texts ? [] : [`Files that differ: ${sizes}. --texts shows how.`]),
+        : 'The cluster stays the same. Only comments, explanations or line numbers differ.'
+      : 'The changes for the cluster are not known, because there is no earlier plan.json to compare with.',
+    ...(texts ? [] : [`Files that differ: ${sizes}. Use --texts to see the changed lines.`]),
   ];
 }
 
@@ -69,10 +69,10 @@ function addressLines({ changes = [], moves = [] }: Comparison): readonly string
   return changes.length > 0 ? moves : [];
 }
 
-const aboutAddresses = 'What becomes of the addresses:';
+const aboutAddresses = 'Effect on the VIPs:';
 
 function sizeOf({ addedLines, removedLines }: ArtefactDiff): string {
-  return addedLines + removedLines === 0 ? 'its mode' : `+${addedLines} −${removedLines}`;
+  return addedLines + removedLines === 0 ? 'file mode' : `+${addedLines} −${removedLines}`;
 }
 
 /** A comparison for a terminal or a log. */

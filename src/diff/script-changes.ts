@@ -66,7 +66,9 @@ function describeOtherBuild(
     return old !== undefined && old.parts === fresh?.parts && old.checksum !== fresh.checksum;
   });
   return current && current.scriptCode === undefined && hasOtherParts
-    ? [`Another version of kp2pcm wrote the new files, although both call themselves ${current.version}.`]
+    ? [
+        `Another version of kp2pcm wrote the new files, although both have the version number ${current.version}.`,
+      ]
     : [];
 }
 

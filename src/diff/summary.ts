@@ -87,12 +87,12 @@ function changedFailovers(before: Plan, after: Plan): string[] {
   return failoversOf(after).flatMap((now) => {
     const former = formerOnes.get(keyOf(now));
     if (!former || former.to === now.to) return [];
-    return `If ${now.cause}, ${now.group} ${resultOf(now)}; before it ${resultOf(former, true)}.`;
+    return `If ${now.cause}, ${now.group} ${resultOf(now)}. Before the change, it ${resultOf(former, true)}.`;
   });
 }
 
 function resultOf({ from, to }: Failover, isPast = false): string {
-  if (to === undefined) return isPast ? 'ran nowhere' : 'runs nowhere';
+  if (to === undefined) return isPast ? 'ran on no node' : 'runs on no node';
   if (to === from) return isPast ? 'stayed there' : 'stays there';
   return `${isPast ? 'moved' : 'moves'} to ${to}`;
 }
@@ -106,14 +106,14 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
   const former = withLaterNames(before, after);
   const checks = changedChecks(former, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => secondsInWords(cluster.failoverMs));
-  const failover = `After a node fails, its addresses are up elsewhere in about ${time}`;
+  const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
     ...changedFailovers(former, after),
     ...changedNodes(before, after),
     ...changedNames(before, after),
     ...changedGroups(former, after),
     ...checks,
-    ...(oldTime === time ? [] : [`${failover}; it was ${oldTime}.`]),
+    ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
     ...changedSettings(before, after),
     ...otherChanges(before, after, changes),
   ];
@@ -125,7 +125,8 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
   ];
   const shown = [...changed, ...same].slice(0, mostSentences);
   const left = changed.length - mostSentences + 1;
-  if (left > 1) shown.splice(-1, 1, `${left} more changes; --format json has all.`);
+  if (left > 1)
+    shown.splice(-1, 1, `${left} more changes are not shown. Use --format json to see all of them.`);
   return shown.map(visibleLine);
 }
 
@@ -137,7 +138,10 @@ export function lossesOf(before: Plan, after: Plan): string[] {
   const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(inWords));
   const said = [...losses].filter((loss) => !known.has(loss));
   const more = said.length - mostLosses;
-  return [...said.slice(0, mostLosses), ...(more > 0 ? [`${more} more such lines.`] : [])].map(visibleLine);
+  return [
+    ...said.slice(0, mostLosses),
+    ...(more > 0 ? [`${more} more directives are not translated exactly.`] : []),
+  ].map(visibleLine);
 }
 
 const mostLosses = 3;
@@ -194,17 +198,18 @@ function changedGroups(before: Plan, after: Plan): string[] {
       ...(now.preempts === former.preempts
         ? []
         : now.preempts
-          ? [`${now.group} now returns to a repaired node with a higher priority.`]
-          : [`${now.group} now stays where it is when a node with a higher priority is repaired.`]),
+          ? [`${now.group} now fails back when a node with a higher priority recovers.`]
+          : [`${now.group} no longer fails back when a node with a higher priority recovers.`]),
     ];
   });
 }
 
 function holderInWords(now: PlanInstance, holder?: string, old?: string): string {
-  const before = old === undefined ? 'before it preferred no node' : `before on ${old}`;
-  if (holder === undefined) return `${now.group} now prefers no node: the scores are equal, ${before}.`;
-  if (now.preempts) return `${now.group} is now active on ${holder}, ${before}.`;
-  return `${now.group} now prefers ${holder}, but does not return to it by itself.`;
+  const before = `Before the change, it ${old === undefined ? 'preferred no node' : `was active on ${old}`}`;
+  if (holder === undefined)
+    return `${now.group} now prefers no node, because the scores are equal. ${before}.`;
+  if (now.preempts) return `${now.group} is now active on ${holder}. ${before}.`;
+  return `${now.group} now prefers ${holder}, but does not fail back to it automatically.`;
 }
 
 /** @param staysOn the node that has the group before and after */
@@ -212,10 +217,10 @@ function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: st
   const changed = now.nodes.flatMap(({ node, priority }) => {
     const earlier = former.nodes.find((ranked) => ranked.node === node)?.priority;
     const isKnown = priority !== undefined && earlier !== undefined;
-    return isKnown && earlier !== priority ? [`${priority} on ${node} (before ${earlier})`] : [];
+    return isKnown && earlier !== priority ? [`${priority} on ${node} (was ${earlier})`] : [];
   });
   if (changed.length === 0) return [];
-  const stays = staysOn === undefined ? '' : `; it stays active on ${staysOn}`;
+  const stays = staysOn === undefined ? '' : `. The group stays active on ${staysOn}`;
   return [`The priority of ${now.group} is now ${listOf(changed)}${stays}.`];
 }
 
@@ -226,14 +231,14 @@ function changedChecks(before: Plan, after: Plan): string[] {
   return [
     ...now.flatMap(({ id, what, timing, effects }) => {
       const former = formerOnes.get(id);
-      const effect = effects.join('; ') || 'no effect on addresses';
+      const effect = effects.join('; ') || 'no effect on VIPs';
       if (!former) return [`${id} is a new check (${what}, ${timing}): ${effect}.`];
       return [
-        ...(former.what === what ? [] : [`${id} now checks ${what}, before ${former.what}.`]),
-        ...(former.timing === timing ? [] : [`${id} now runs ${timing}, before ${former.timing}.`]),
+        ...(former.what === what ? [] : [`${id} now checks ${what} instead of ${former.what}.`]),
+        ...(former.timing === timing ? [] : [`${id} now runs ${timing} (was: ${former.timing}).`]),
         ...(former.effects.join('; ') === effects.join('; ')
           ? []
-          : [`${id} now has another effect: ${effect}.`]),
+          : [`${id} now has a different effect: ${effect}.`]),
       ];
     }),
     ...ifAny(removed, 'is no longer checked', 'are no longer checked'),
@@ -251,7 +256,7 @@ function firstReports(before: Plan, after: Plan): string[] {
   const former = scoresOf(before);
   const isOther = [...scoresOf(after)].some(([id, score]) => (former.get(id) ?? score) !== score);
   const same =
-    'Constraints that end in -unreported get another score with the same effect: until its checks have reported, a node takes no addresses from another one.';
+    'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.';
   return isOther ? [same] : [];
 }
 
@@ -259,7 +264,7 @@ function changedSettings(before: Plan, after: Plan): string[] {
   const [former, now] = [before.cluster, after.cluster];
   const partition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
   return [
-    ...(former.name === now.name ? [] : [`The cluster is now called ${now.name}; it was ${former.name}.`]),
+    ...(former.name === now.name ? [] : [`The cluster is now called ${now.name} instead of ${former.name}.`]),
     ...(former.fencing === now.fencing ? [] : [`Fencing is now ${now.fencing === 'none' ? 'off' : 'on'}.`]),
     ...(partition(before) === partition(after) ? [] : [partition(after)]),
   ];

@@ -22,7 +22,7 @@ export function App({ given }: { readonly given: GivenPage }) {
     <>
       <header>
         <h1>From Keepalived to Pacemaker</h1>
-        <p>See what a migration does before you touch the cluster. What you give this page stays here.</p>
+        <p>See what a migration does before you touch the cluster. Your files never leave this browser.</p>
       </header>
       <main>
         {subject && (

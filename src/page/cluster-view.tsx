@@ -109,7 +109,7 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
   if (followed)
     return (
       <div class="slot">
-        <strong>{instance.group}</strong> is where {followed.resource} is promoted
+        <strong>{instance.group}</strong> runs where {followed.resource} is promoted
       </div>
     );
   const found = step.groups.find(({ group }) => group === instance.group);
@@ -132,10 +132,10 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
           </div>
         ))}
       {isHere && more > 0 && <div>and {more} more</div>}
-      {isHere && <Services title="with them" ids={membersOf(plan, instance.group)} />}
+      {isHere && <Services title="moves with the VIPs" ids={membersOf(plan, instance.group)} />}
       <small>
         {step.conditions.away.has(node) ? (
-          'off'
+          'down'
         ) : (
           <>
             {scoreInWords('Keepalived', keepalived.scores.get(node))}
@@ -148,7 +148,7 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
   );
 }
 
-function scoreInWords(who: string, score = 'has no part in it'): string {
+function scoreInWords(who: string, score = 'does not use this node'): string {
   return `${who}${isScore(score) ? ':' : ''} ${score}`;
 }
 
@@ -214,9 +214,9 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
       <p class="hint">
         {isOld
           ? 'This is the last configuration without an error.'
-          : 'Let something fail, and see where the addresses go.'}
+          : 'Simulate a failure, and see where the virtual IP addresses (VIPs) move.'}
         {missing.length > 0 &&
-          ` The configuration of ${missing.join(' and ')} is assumed: add it to see what really happens.`}
+          ` The configuration of ${missing.join(' and ')} is only assumed. Add the real file for an exact result.`}
       </p>
       <ClusterPicture
         plan={subject.plan}
@@ -227,7 +227,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
       <div aria-live="polite">{step.event !== undefined && <Event step={step} />}</div>
       {events.length > 0 && (
         <details>
-          <summary>Before that ({events.length})</summary>
+          <summary>Earlier events ({events.length})</summary>
           {events.map((event, index) => (
             <Event key={events.length - index} step={event} />
           ))}
@@ -268,7 +268,7 @@ function Event({ step }: { readonly step: SimulatedStep }) {
       ))}
       {step.faults.map(({ summary, detail, help }) => (
         <p key={summary}>
-          {detail} {help && `To change it: ${help}.`}
+          {detail} {help && `To fix this: ${help}.`}
         </p>
       ))}
       {told.length > shownGroups && <p>and {told.length - shownGroups} more groups</p>}
@@ -284,7 +284,8 @@ function GroupEvent({ group, keepalived, pacemaker, announcedBy }: SimulatedGrou
       <dd>Pacemaker {pacemaker.sentence}.</dd>
       {announcedBy && (
         <dd class="differs">
-          They differ here{announcedBy.length > 0 ? `, as ${announcedBy.join(' and ')} says` : ''}.
+          Keepalived and Pacemaker differ here
+          {announcedBy.length > 0 ? `: see ${announcedBy.join(' and ')}` : ''}.
         </dd>
       )}
     </dl>

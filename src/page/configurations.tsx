@@ -49,8 +49,8 @@ function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
       {(isFirst || isRefused) && (
         <span class="hint">
           {isRefused
-            ? 'The browser does not let this page read a dropped directory: choose it with the button.'
-            : 'or drop files here, or paste one below: the keepalived.conf of each node, and what it includes'}
+            ? 'The browser does not let this page read a dropped directory. Choose it with the button instead.'
+            : 'You can also drop files here, or paste one below. Add the keepalived.conf of each node and the files that it includes.'}
         </span>
       )}
     </div>

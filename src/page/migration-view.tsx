@@ -29,27 +29,27 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
   const shown = more > 1 ? [...addresses.slice(0, mostNamed), stays(`and on ${more} more nodes`)] : addresses;
   const nodes = plan.nodes.map(({ name }) => name);
   const there: Course = {
-    title: 'There',
+    title: 'Migration',
     script: 'migrate.sh',
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
       // docs/measured.md
-      [keepalived(2, nodes), bar('gap', 1, 'no failover, about 0.1 s'), bar('nothing', 1)],
+      [keepalived(2, nodes), bar('gap', 1, 'no failover for about 0.1 s'), bar('nothing', 1)],
       [bar('nothing', 1), watching, pacemaker],
     ],
-    note: 'The addresses stay up where they are: in the measurements no packet was lost.',
+    note: 'The VIPs stay up on their current nodes. In the measurements, no packet was lost.',
   };
   const back: Course = {
-    title: 'Back',
+    title: 'Rollback',
     script: 'rollback.sh',
-    moments: ['After', 'Pause', 'Return', 'Before'],
+    moments: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
     lanes: [
       ...shown,
       [pacemaker, watching, bar('nothing', 1)],
       ...returning(nodes, (name) => holders.has(name)),
     ],
-    note: `It works from every step, and no packet was lost either.${exceptionOf(plan)}`,
+    note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${exceptionOf(plan)}`,
   };
   return [there, back];
 }
@@ -66,7 +66,7 @@ function returning(nodes: readonly string[], isHolder: (name: string) => boolean
 }
 
 /** In maintenance mode. */
-const watching = bar('watching', 2, 'Pacemaker only watches');
+const watching = bar('watching', 2, 'Pacemaker in maintenance mode');
 const pacemaker = bar('pacemaker', 1, 'Pacemaker');
 
 function keepalived(moments: number, nodes: readonly string[]): Bar {
@@ -92,7 +92,7 @@ function exceptionOf({ instances }: Plan): string {
   const some = instances.flatMap(({ addresses }) =>
     addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
   );
-  return some.length === 0 ? '' : ` Down until Keepalived has started: ${inWords(some)}.`;
+  return some.length === 0 ? '' : ` These VIPs are down until Keepalived has started: ${inWords(some)}.`;
 }
 
 function inWords(names: readonly string[]): string {

@@ -135,7 +135,7 @@ function Comparison({ files, options }: ChangesProps) {
       {before.subject && after.subject ? (
         <Compared before={before.subject} after={after.subject} />
       ) : (
-        <p>An error stands in the way: see the messages below.</p>
+        <p>The configurations cannot be compared because of an error. See the messages below.</p>
       )}
       <div class="sides">
         <Configurations title="Old" translated={before} files={old} onFiles={setOld} />
@@ -239,7 +239,7 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
         <button type="button" class="main" disabled={isOld} onClick={() => download(plan, words, options)}>
           Download all files
         </button>
-        <span class="hint">The same as this command writes:</span>
+        <span class="hint">This command writes the same files:</span>
         <code class="command">{command}</code>
         <CopyButton text={command} />
       </div>
@@ -289,8 +289,8 @@ function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOp
           '2.2',
           series.flatMap((name) => releaseNamed(name) ?? []),
         )}
-        {select('quorum', 'Without quorum', 'by the number of nodes', quorumPolicies)}
-        {select('lvs', 'Checks of virtual servers', 'keepalived', lvsKeepers.slice(1))}
+        {select('quorum', 'Quorum policy', 'automatic', quorumPolicies)}
+        {select('lvs', 'Health checker for virtual servers', 'keepalived', lvsKeepers.slice(1))}
         {select('agents', 'Resource agents', 'standard', ['fast'])}
         {select('vmac', 'Virtual MAC address', 'drop', ['macvlan'])}
         <label>
@@ -299,7 +299,7 @@ function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOp
             checked={options.manageServices ?? false}
             onChange={({ currentTarget: { checked } }) => choose('manageServices', checked)}
           />
-          Pacemaker runs the services behind checks
+          Let Pacemaker run the checked services
         </label>
       </div>
     </details>

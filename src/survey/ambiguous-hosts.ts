@@ -37,7 +37,7 @@ export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
     const holders = [...new Map(listed.map((holder) => [holder.host, holder])).values()];
     const signs = listSignsOfSeveralClusters(holders);
     if (signs.length > 0)
-      return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They can be one misconfigured cluster, or clusters on separate networks.`;
+      return `${holders.length} hosts have the VIP ${listed[0].vip.text}, but ${signs.join(', and ')}. They may be one misconfigured cluster, or several clusters on separate networks.`;
   }
   const repeated = [...groupedBy(hosts, ({ node }) => node)].find(([, named]) => named.length > 1);
   if (repeated)

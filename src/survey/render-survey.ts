@@ -19,7 +19,7 @@ function summarize({ clusters, skipped }: Survey): string {
   const countHosts = (some: readonly SurveyedCluster[]): number => some.flatMap(({ nodes }) => nodes).length;
   const others = [
     [withStatus('probable').length, 'probable cluster', ''],
-    [countHosts(withStatus('ambiguous')), 'host', ' that cannot be told apart'],
+    [countHosts(withStatus('ambiguous')), 'host', ' with an ambiguous cluster'],
     [withStatus('no-partner').length, 'host', ' without a partner'],
     [skipped.length, 'skipped host', ''],
   ] as const;
@@ -51,7 +51,7 @@ function renderAsText(survey: Survey): string {
     `${cluster.manualSteps?.length ?? '?'}`,
     cluster.agents ? cluster.agents.join(' ') || 'none' : '?',
   ]);
-  const heads = ['CLUSTER', 'NODES', 'VIPS', 'WRONG TODAY', 'MANUAL STEPS', 'KP2PCM AGENTS'];
+  const heads = ['CLUSTER', 'NODES', 'VIPS', 'PROBLEMS', 'MANUAL STEPS', 'KP2PCM AGENTS'];
   const skipped = survey.skipped.map(({ name, path, reason }) => `  ${name} (${path}): ${reason}`);
   const blocks = [
     [summarize(survey)],
@@ -68,7 +68,7 @@ function listDetails(cluster: SurveyedCluster): string[] {
   const { wrongToday = [], manualSteps = [], command, nodes } = cluster;
   const lines = [
     ...listRemarks(cluster),
-    ...wrongToday.map((fault) => `Wrong today: ${fault}`),
+    ...wrongToday.map((fault) => `Existing problem: ${fault}`),
     ...manualSteps.map((step) => `Manual step: ${step}`),
     command ?? `Files: ${nodes.map(({ path }) => path).join(' ')}`,
   ];
@@ -100,7 +100,7 @@ function renderAsMarkdown(survey: Survey): string {
     toCell(cluster.agents),
     cluster.command === undefined ? 'none' : `<code>${literal(visibleLine(cluster.command))}</code>`,
   ]);
-  const heads = ['Cluster', 'Nodes', 'VIPs', 'Wrong today', 'Manual steps', 'kp2pcm agents', 'Command'];
+  const heads = ['Cluster', 'Nodes', 'VIPs', 'Existing problems', 'Manual steps', 'kp2pcm agents', 'Command'];
   const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);
   const skipped = survey.skipped.map(
     ({ name, path, reason }) => `- ${quote(`${name} (${path}): ${reason}`)}\n`,

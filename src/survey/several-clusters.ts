@@ -21,7 +21,7 @@ export function reportSeveralClusters(
     report(useFindings.severalClusters, {
       summary: `these ${groups.flat().length} hosts look like ${groups.length} separate clusters, which share no VIP`,
       detail:
-        'kp2pcm makes one Pacemaker cluster of all given hosts, with one quorum. These commands translate the clusters separately:',
+        'kp2pcm puts all given hosts into one Pacemaker cluster, with one quorum. These commands translate the clusters separately:',
       notes: commands.map((text) => ({ text })),
       help: 'run these commands with your options; kp2pcm survey gives an overview of many hosts',
     }),

@@ -98,7 +98,8 @@ function notSimulated(
   const known = new Set(seen.flatMap(({ lines }) => lines.map(lineOf)));
   return diagnostics.flatMap(({ code, summary, at }): ReportedDifference[] => {
     if (!['KP382', 'KP384', 'KP387'].includes(code) || !at || known.has(lineOf(at))) return [];
-    const sentence = code === 'KP387' ? summary : `${summary}: with Pacemaker they stay where they are`;
+    const sentence =
+      code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const nothing = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
     return [{ ...nothing, announced: true, codes: [code], sentence, lines: placesOf([at]) }];
   });
@@ -123,7 +124,7 @@ export function eventInWords(event: ClusterEvent): string {
   return `${object.name} ${kind} on ${node}`;
 }
 
-/** What each of the two does: `Keepalived keeps the addresses on lb2, Pacemaker moves them to lb1`. */
+/** What each of the two does: `Keepalived keeps the VIPs on lb2, Pacemaker moves them to lb1`. */
 function differenceInWords(difference: Difference): string {
   const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${scenarioInWords(scenario)}`;
@@ -135,13 +136,13 @@ function differenceInWords(difference: Difference): string {
   return `${when}: Keepalived ${keepalived}, Pacemaker ${movedInWords(formerly, found.nodes)}${partly} (${group})`;
 }
 
-/** `moves the addresses to lb2` */
+/** `moves the VIPs to lb2` */
 export function movedInWords(before: readonly string[], nodes: readonly string[]): string {
   const [first, ...others] = nodes;
-  if (first === undefined) return before.length > 0 ? 'stops the addresses' : 'runs the addresses nowhere';
-  if (others.length > 0) return `runs the addresses on ${nodes.join(' and ')} at the same time`;
-  if (before.length === 0) return `starts the addresses on ${first}`;
-  return before.join() === first ? `keeps the addresses on ${first}` : `moves the addresses to ${first}`;
+  if (first === undefined) return before.length > 0 ? 'stops the VIPs' : 'runs the VIPs on no node';
+  if (others.length > 0) return `runs the VIPs on ${nodes.join(' and ')} at the same time`;
+  if (before.length === 0) return `starts the VIPs on ${first}`;
+  return before.join() === first ? `keeps the VIPs on ${first}` : `moves the VIPs to ${first}`;
 }
 
 export const verifyFormats = ['text', 'json', 'junit'] as const;
@@ -160,8 +161,8 @@ function renderText(report: VerificationReport): string {
   const announced = differences.filter((difference) => difference.announced);
   const agreement =
     announced.length > 0
-      ? 'they differ only where the translation announces it'
-      : 'Keepalived and Pacemaker run the addresses on the same nodes';
+      ? 'Keepalived and Pacemaker differ only where a message of the translation announces it'
+      : 'Keepalived and Pacemaker run the VIPs on the same nodes';
   const verdict = agrees
     ? agreement
     : `${inNumbers(unannounced.length, 'difference')} that no message announces`;
@@ -169,11 +170,12 @@ function renderText(report: VerificationReport): string {
     `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared: ${verdict} (Pacemaker ${tools.Pacemaker})`,
     pairsLeftOut > 0 &&
       `not simulated: ${inNumbers(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
-    leftOut.length > 0 && `not compared, since their addresses are in other groups: ${leftOut.join(', ')}`,
+    leftOut.length > 0 &&
+      `not compared, because their VIPs are in other resource groups: ${leftOut.join(', ')}`,
     report.notCompared &&
-      `not compared: what Keepalived leaves out today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
+      `not compared: configuration that Keepalived skips today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
-      `no node can have the addresses of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
+      `no node can hold the VIPs of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
     ...unannounced.map(inLines),
     announced.length > 0 && `\nannounced by the translation: ${inNumbers(announced.length, 'difference')}`,
     ...announced.map(inLines),
@@ -190,7 +192,9 @@ function inLines({ sentence, announced, codes, lines, fates, scenarios }: Report
   const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
   const where = `${announced ? 'announced at' : 'decided by'} ${places.join(', ')}${more}`;
   const said = [
-    scenarios === 0 ? 'not simulated' : `seen in ${inNumbers(scenarios, 'scenario')}; this is the shortest`,
+    scenarios === 0
+      ? 'not simulated'
+      : `seen in ${inNumbers(scenarios, 'scenario')}; the shortest one is shown`,
     ...(places.length > 0 ? [where] : []),
     ...fates.slice(0, 3).map(({ path, fate, reason }) => `${fate}: ${path}: ${reason}`),
   ];

@@ -164,7 +164,7 @@ function holding(
   // With the last node that could have them they are gone.
   const has = isSame
     ? ''
-    : nodes.length === 0 && before.every((node) => scores.get(node) === 'is off')
+    : nodes.length === 0 && before.every((node) => scores.get(node) === 'is down')
       ? ' at once'
       : time;
   const first = [...scores].sort(([a], [b]) => Number(nodes.includes(b)) - Number(nodes.includes(a)));
@@ -195,7 +195,7 @@ function prioritiesOf(election: ElectionGroup, conditions: Conditions): Map<stri
     election.contenders.map((contender) => {
       const { node, members } = contender;
       const [member] = members;
-      if (conditions.away.has(node) || !member) return [node, 'is off'];
+      if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
       const total = effectivePriority(election, contender, member, conditions);
       const sum = sumInWords(priorityTerms(contender, member, conditions), total);
@@ -208,14 +208,14 @@ function scoresInWords({ nodes }: Plan, scores?: ReadonlyMap<string, Scores>): M
   return new Map(
     nodes.map(({ name }) => {
       const terms = scores?.get(name);
-      if (!terms) return [name, 'is off'];
-      return [name, terms.includes(Number.NEGATIVE_INFINITY) ? 'cannot run them' : sumInWords(terms)];
+      if (!terms) return [name, 'is down'];
+      return [name, terms.includes(Number.NEGATIVE_INFINITY) ? 'cannot run the VIPs' : sumInWords(terms)];
     }),
   );
 }
 
 function withoutQuorum({ nodes }: Plan, { away }: Conditions): Map<string, string> {
-  return new Map(nodes.map(({ name }) => [name, away.has(name) ? 'is off' : 'has no quorum']));
+  return new Map(nodes.map(({ name }) => [name, away.has(name) ? 'is down' : 'has no quorum']));
 }
 
 function noticedMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): number {

@@ -52,15 +52,19 @@ describe('a committed bundle', () => {
     write(pair);
     await kp2pcm(['-o', 'migration', '--cluster-name', 'web', ...names]);
     const { stdout } = await kp2pcm(['--check', '-o', 'migration', '--cluster-name', 'shop']);
-    expect(stdout).toContain('The cluster is now called shop; it was web.');
+    expect(stdout).toContain('The cluster is now called shop instead of web.');
   });
 
   test.each([
-    ['no such line, as those before it', '', 'does not say from which files'],
+    ['no such line, as those before it', '', 'does not record the input files'],
     ['a broken list', `# kp2pcm ${version} ["lb1.conf"\n`, 'it has no list of arguments'],
     ['an unknown option', `# kp2pcm ${version} ["--foo","lb1.conf"]\n`, "unknown option '--foo'"],
     ['another command', `# kp2pcm ${version} ["diff","lb1.conf","lb2.conf"]\n`, 'not those of a translation'],
-    ['another directory', `# kp2pcm ${version} ["-o","x","lb1.conf"]\n`, "'--output' does not belong there"],
+    [
+      'another directory',
+      `# kp2pcm ${version} ["-o","x","lb1.conf"]\n`,
+      "'--output' is not allowed in that line",
+    ],
   ])('with %s needs the names of the files', async (_what, line, problem) => {
     write(pair);
     await kp2pcm(['-o', 'migration', ...names]);
@@ -97,9 +101,9 @@ describe('an option with which a directory was written before, and that is missi
     expect(exitCode).toBe(0);
     expect(
       stderr,
-    ).toContain(`warning[KP461]: 'migration' was written with --manage-services before, and now without it
-   No longer set: let Pacemaker run the services behind checks and notify scripts.
-   help: to keep it, write the directory again with --manage-services
+    ).toContain(`warning[KP461]: 'migration' was last written with --manage-services, but this time without it
+   This changes the plan. The meaning of the option: let Pacemaker run the services that track scripts check or notify scripts start.
+   help: to keep the option, write the directory again with --manage-services
 `);
     expect(readFileSync(path('migration', 'migrate.sh'), 'utf8')).toContain('ocf:kp2pcm:track');
     expect((await writeAgain()).stderr).not.toContain('KP461');
@@ -119,7 +123,7 @@ describe('an option with which a directory was written before, and that is missi
     write(pair);
     await writeAgain('--quorum', 'stop');
     expect((await writeAgain('--quorum', 'freeze')).stderr).not.toContain('KP461');
-    expect((await writeAgain()).stderr).toContain('with --quorum=freeze before');
+    expect((await writeAgain()).stderr).toContain('with --quorum=freeze, but');
   });
 });
 
@@ -137,12 +141,12 @@ describe('why a bundle differs', () => {
         // Only a comment of the configuration, which plan.json has with its line.
         write({ 'lb1.conf': `\n${configuration(150)}` });
       },
-      `kp2pcm 0.1.9 wrote 'migration', and this is ${version}: that alone may be the difference`,
+      `kp2pcm 0.1.9 wrote 'migration', and this is ${version}: this alone may explain the difference`,
     ],
     [
       'an edited script',
       () => writeFileSync(path('migration', 'check.sh'), '#!/bin/bash\n'),
-      "not as kp2pcm wrote it in 'migration': check.sh",
+      "edited or missing in 'migration': check.sh",
     ],
   ])('%s is named', async (_what, change, reason) => {
     write(pair);
@@ -162,7 +166,7 @@ describe('why a bundle differs', () => {
         [`migration/${name}`]: readFileSync(path('migration', name), 'utf8').replaceAll('\n', '\r\n'),
       });
     const { exitCode, stdout, stderr } = await check();
-    expect(stderr).toMatch(/error\[KP459\]: .* line ends of Windows[\s\S]*migration\/\.gitattributes/);
+    expect(stderr).toMatch(/error\[KP459\]: .* Windows line endings[\s\S]*migration\/\.gitattributes/);
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
   });
 

@@ -65,7 +65,7 @@ describe('kp2pcm --check -o', () => {
     write({ 'lb1.conf': configuration(160) });
     const { exitCode, stdout } = await check();
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^The priority of VI_1 is now 160 on lb1 \(before 150\)/m);
+    expect(stdout).toMatch(/^The priority of VI_1 is now 160 on lb1 \(was 150\)/m);
     expect(stdout).toContain('\n+ pcs constraint location VI_1 prefers lb1=160 lb2=100\n');
     expect(stdout).not.toContain('--- a/migrate.sh\n');
     const { stdout: longer } = await kp2pcm([
@@ -213,7 +213,7 @@ describe('kp2pcm diff', () => {
   test('old and new are no names of nodes', async () => {
     write({ ...pair, 'new.conf': configuration(160) });
     const { stdout } = await kp2pcm(['diff', 'lb1.conf', 'new.conf']);
-    expect(stdout).toContain('160 on lb1 (before 150)');
+    expect(stdout).toContain('160 on lb1 (was 150)');
   });
 
   test('files that the command line gives to different nodes are no old and new state', async () => {
@@ -228,7 +228,7 @@ describe('kp2pcm diff', () => {
       ['web=lb1.conf', 'new.conf'],
       ['lb1.conf', 'web=new.conf'],
     ])
-      expect((await kp2pcm(['diff', ...sides])).stdout).toContain('160 on web (before 150)');
+      expect((await kp2pcm(['diff', ...sides])).stdout).toContain('160 on web (was 150)');
   });
 
   test.each([
@@ -262,7 +262,7 @@ describe('kp2pcm diff', () => {
     write({ ...pair, ...files });
     const { exitCode, stdout, stderr } = await kp2pcm(['diff', before, after]);
     expect(stderr).toBe('');
-    expect(stdout).toMatch(/ is now 150 on \w+ \(before 140\)/);
+    expect(stdout).toMatch(/ is now 150 on \w+ \(was 140\)/);
     expect(exitCode).toBe(1);
   });
 
@@ -272,14 +272,14 @@ describe('kp2pcm diff', () => {
     expect(await kp2pcm(['diff', 'migration', 'lb1=lb1.conf,lb2=lb2.conf'])).toMatchObject({ exitCode: 0 });
     write({ 'lb1.conf': configuration(160) });
     const { exitCode, stdout } = await kp2pcm(['diff', 'migration', 'lb1=lb1.conf,lb2=lb2.conf']);
-    expect(stdout).toContain('160 on lb1 (before 150)');
+    expect(stdout).toContain('160 on lb1 (was 150)');
     expect(exitCode).toBe(1);
   });
 
   test('a former version from standard input is compared with the file', async () => {
     write(pair);
     const { stdout } = await kp2pcm(['diff', '-', 'lb1.conf'], { stdin: configuration(140) });
-    expect(stdout).toContain('150 on lb1 (before 140)');
+    expect(stdout).toContain('150 on lb1 (was 140)');
     expect(stdout).not.toContain('<stdin>');
   });
 
@@ -308,7 +308,7 @@ describe('kp2pcm diff', () => {
   test.each([
     ['an empty directory', () => mkdirSync(path('old')), 'KP408'],
     ['a directory with a broken plan.json', () => write({ 'old/plan.json': '{' }), 'KP409'],
-    ['an unfinished merge', () => write({ 'old/plan.json': '<<<<<<< HEAD\n{' }), 'KP409', 'a merge was not'],
+    ['an unfinished merge', () => write({ 'old/plan.json': '<<<<<<< HEAD\n{' }), 'KP409', 'merge conflict'],
     ['a plan in UTF-16', () => write({ 'old/plan.json': '{\0}\0' }), 'KP409', 'saved as UTF-16'],
     ['a plan of another format', () => write({ 'old/plan.json': '{"format":"kp2pcm.plan/99"}' }), 'KP409'],
     ['half a plan', () => write({ 'old/plan.json': '{"format":"kp2pcm.plan/1"}' }), 'KP409'],

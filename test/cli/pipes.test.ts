@@ -28,5 +28,5 @@ test('both sides of a comparison have the settings that come through a pipe', as
 test('the error of an old side that comes through a pipe is about its text', async () => {
   write({ 'lb1.conf': configuration(150) });
   const { stderr } = await withPipe('# vrrp_instance VI_1 {\n', ['diff', 'lb1=pipe', 'lb1=lb1.conf']);
-  expect(stderr).toContain('Its vrrp_instance on line 1 is a comment.');
+  expect(stderr).toContain('Its vrrp_instance on line 1 is commented out.');
 });

@@ -130,7 +130,7 @@ describe('kp2pcm diff --recursive', () => {
     await addCluster('new/db', 1);
     cpSync(path('new'), path('old'), { recursive: true });
     appendFileSync(path('new/db/out/rollback.sh'), 'reboot\n');
-    expect(await comment()).toContain('not as kp2pcm wrote them: db/out/rollback.sh');
+    expect(await comment()).toContain('missing or were edited: db/out/rollback.sh');
   });
 });
 

@@ -149,31 +149,31 @@ const rows: readonly (readonly [string, string, string, string, string, string])
 
 /** What is said of equal or crossed priorities, by what the daemons did (2.2.7, two on one wire). */
 it.each([
-  ['KP205', usual(), usual(), 'The addresses stay where they are; Pacemaker also'],
+  ['KP205', usual(), usual(), 'The VIPs stay on the active node, both with Keepalived and with Pacemaker'],
   [
     'KP205',
     usual(tracked),
     usual(tracked),
-    'The addresses stay where they are until a weight changes a priority',
+    'The VIPs stay on the active node until a weight changes a priority',
   ],
   [
     'KP205',
     usual('state MASTER').replace('100', '255'),
     usual('state MASTER').replace('100', '255'),
-    'a node that starts takes the addresses from the other',
+    'a node on which Keepalived starts takes over the VIPs from the other',
   ],
   [
     'KP205',
     usual('state BACKUP').replace('100', '255'),
     usual('state BACKUP').replace('100', '255'),
-    'The addresses stay where they are;',
+    'The VIPs stay on the active node,',
   ],
-  ['KP207', usual('state BACKUP'), lower('state MASTER'), 'The highest priority takes the addresses'],
+  ['KP207', usual('state BACKUP'), lower('state MASTER'), 'the highest priority takes over the VIPs'],
   [
     'KP207',
     usual('state BACKUP\nnopreempt'),
     lower('state MASTER'),
-    'With nopreempt lb1 leaves the addresses where they are',
+    'Because of nopreempt, lb1 does not take the VIPs back',
   ],
 ])('%s tells what Keepalived does: %#', (code, lb1, lb2, words) => {
   const { diagnostics } = translateNodes({ lb1: weighted + instance(lb1), lb2: weighted + instance(lb2) });
@@ -184,13 +184,13 @@ it.each([
   [
     '1.4.5',
     usual('state MASTER'),
-    'With state MASTER a node that starts takes the addresses from one with a lower',
+    'With state MASTER, a node on which Keepalived starts takes over the VIPs from a node with a lower',
   ],
-  ['2.0.0', usual('state MASTER'), 'The addresses stay where they are'],
+  ['2.0.0', usual('state MASTER'), 'The VIPs stay on the active node'],
   [
     '2.3.3',
     usual('state MASTER').replace('100', '255'),
-    'takes the addresses from one with a lower source address',
+    'takes over the VIPs from a node with a lower source address',
   ],
 ] as const)('of equal priorities it is said what %s does: %#', (keepalived, lines, words) => {
   const { diagnostics } = translateNodes({ lb1: instance(lines), lb2: instance(lines) }, { keepalived });
@@ -269,6 +269,6 @@ describe('nodes that do not agree', () => {
     const listing = usual().replace('{\n', '{\n192.0.2.11/24\n');
     const { diagnostics } = translateNodes({ lb1: instance(listing), lb2: instance(excluding) });
     const found = diagnostics.filter(({ code }) => code === 'KP204');
-    expect(found.map(({ detail }) => detail)).toEqual([expect.stringContaining('both become master')]);
+    expect(found.map(({ detail }) => detail)).toEqual([expect.stringContaining('both nodes become master')]);
   });
 });

@@ -67,7 +67,9 @@ const rows: Readonly<Record<string, readonly [Readonly<Record<string, string>>, 
   ],
   'one list of peers that lacks a node, without sources': [
     { lb1: sending('', [two]), lb2: sending('', [two], low) },
-    ['unicast_peer of VI_1 has only 10.0.0.2 on lb1 and lb2: a node lists itself, and none the other'],
+    [
+      'unicast_peer of VI_1 has only 10.0.0.2 on lb1 and lb2: one node lists itself, and another node is in no list',
+    ],
   ],
   'nothing: each node lists all, itself too': [
     { lb1: sending(one, [one, two]), lb2: sending(two, [one, two], low) },
@@ -94,7 +96,7 @@ describe('of the addresses of adverts', () => {
     expect(said(texts)).toEqual([
       expect.objectContaining({
         code: 'KP222',
-        detail: expect.stringMatching(/stays in FAULT today .* After the migration each of the nodes can/),
+        detail: expect.stringMatching(/stays in FAULT today .* After the migration, each of the nodes can/),
         help: expect.stringMatching(/own address; .* remove VI_1 from its file/),
       }),
     ]);

@@ -39,7 +39,7 @@ it.each([
   ['one that leaves it level', 103, 100, [-3], '', ['c0'], 'a weight below -3, or weight 0'],
   ['one that puts it below', 103, 100, [-4], '', [], ''],
   ['a positive one', 103, 100, [2], '', ['c0'], 'a weight above 3, or weight 0'],
-  ['any weight, where no node preempts', 103, 100, [-20], 'nopreempt', ['c0'], 'give it weight 0'],
+  ['any weight, where no node preempts', 103, 100, [-20], 'nopreempt', ['c0'], 'give the check weight 0'],
   ['two that only together put it below', 130, 100, [-20, -20], '', [], ''],
   ['one that adds nothing to another', 130, 100, [-2, -60], '', ['c0'], 'a weight below -30'],
   ['a hard condition', 103, 50, [0], '', [], ''],
@@ -62,8 +62,8 @@ it('what the message advises is true of the other node too, which need not track
 it('weights of an address owner move nothing', () => {
   const [found, ...more] = pair(255, 252, [-50]);
   expect(more).toEqual([]);
-  expect(found?.detail).toContain('with priority 255 Keepalived ignores weights');
-  expect(found?.help).toContain('give it weight 0');
+  expect(found?.detail).toContain('Keepalived ignores weights on a node with priority 255');
+  expect(found?.help).toContain('give the check weight 0');
 });
 
 it('a check that moves the addresses in Pacemaker alone is left to the message of that difference', () => {

@@ -62,7 +62,7 @@ describe('one configuration for two nodes', () => {
       'fetched twice from one node',
       { lb1: 'lb1.conf', lb2: 'lb2.conf' },
       unicast,
-      'lb1.conf and lb2.conf do not differ, not even in the address of the node',
+      'lb1.conf and lb2.conf are identical, including the node’s own address',
     ],
     [
       'with an address of its own',
@@ -85,8 +85,8 @@ describe('one configuration for two nodes', () => {
 describe('a node without a vrrp_instance', () => {
   const nodes = { lb1: 'lb1.conf', lb2: 'lb2.conf', lb3: 'lb3.conf' };
   const pair = { 'lb1.conf': node({ priority: 150 }), 'lb2.conf': node({}) };
-  const isTaken = 'KP209 lb3.conf has no vrrp_instance: lb3 never gets an address';
-  const isRefused = 'KP453 lb3.conf has no vrrp_instance, so lb3 could never run an address';
+  const isTaken = 'KP209 lb3.conf has no vrrp_instance: lb3 never holds a VIP';
+  const isRefused = 'KP453 lb3.conf has no vrrp_instance, so lb3 could never hold a VIP';
 
   it.each([
     ['a whole file', globals('lb3'), isTaken],

@@ -42,7 +42,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
   it.each([
     // What can run nowhere the addresses do without.
     [0, 'without their service'],
-    [-20, 'Keepalived keeps the addresses on lb1, Pacemaker moves the addresses to lb2'],
+    [-20, 'Keepalived keeps the VIPs on lb1, Pacemaker moves the VIPs to lb2'],
   ])(
     'that follows the instance runs on the other node when its holder dies, whatever its check weighs: %i',
     async (weight, difference) => {

@@ -20,13 +20,13 @@ test('a diagnostic shows its summary, place, frame, detail, notes, help and sugg
    write:
       3 │     priority 150
 
-1 warning. What a code means: kp2pcm explain KP101
+1 warning. For an explanation, run: kp2pcm explain KP101
 `);
 });
 
 test('a diagnostic without a place is its summary', () => {
   expect(renderHuman([plain])).toBe(
-    'error[KP402]: two files for lb1\n\n1 error. What a code means: kp2pcm explain KP402\n',
+    'error[KP402]: two files for lb1\n\n1 error. For an explanation, run: kp2pcm explain KP402\n',
   );
 });
 

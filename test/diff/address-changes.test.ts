@@ -33,25 +33,25 @@ function pair(
 }
 
 const all = '192.0.2.50 192.0.2.60 192.0.2.51';
-const stay = (addresses = all) => `where they are, without a break: ${addresses}`;
+const stay = (addresses = all) => `stay where they are, without downtime: ${addresses}`;
 
 describe('what becomes of the addresses', () => {
   test.each<[string, Pair, readonly string[]]>([
     [
       'another prefix length is a short break of this address alone',
       { web: ['192.0.2.50/25'] },
-      ['192.0.2.50 on lb1 becomes eth0/25, and is away for a moment', stay('192.0.2.60 192.0.2.51')],
+      ['192.0.2.50 on lb1 becomes eth0/25, with a short downtime', stay('192.0.2.60 192.0.2.51')],
     ],
     [
       'another interface, too',
       { api: ['192.0.2.60/24', '192.0.2.51/24 dev eth1'] },
-      ['192.0.2.51 on lb2 becomes eth1/24, and is away for a moment', stay('192.0.2.50 192.0.2.60')],
+      ['192.0.2.51 on lb2 becomes eth1/24, with a short downtime', stay('192.0.2.50 192.0.2.60')],
     ],
     [
       'another label starts it again',
       { web: ['192.0.2.50/24 label eth0:1'] },
       [
-        '192.0.2.50 starts again on lb1, and is away for a moment: another iflabel of vip-192.0.2.50',
+        '192.0.2.50 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new iflabel',
         stay('192.0.2.60 192.0.2.51'),
       ],
     ],
@@ -59,7 +59,7 @@ describe('what becomes of the addresses', () => {
       'an address that changes its instance moves, and the others stay',
       { web: ['192.0.2.51/24', '192.0.2.50/24'], api: ['192.0.2.60/24'] },
       [
-        '192.0.2.51 moves from lb2 to lb1, and is away for a moment: it now belongs to VI_WEB, before to VI_API',
+        '192.0.2.51 moves from lb2 to lb1, with a short downtime: it now belongs to VI_WEB instead of VI_API',
         stay('192.0.2.50 192.0.2.60'),
       ],
     ],
@@ -78,7 +78,7 @@ describe('what becomes of the addresses', () => {
       'with another best node the group moves',
       { priorities: [90, 100] },
       [
-        '192.0.2.50 moves from lb1 to lb2, and is away for a moment: lb2 has the highest score of VI_WEB',
+        '192.0.2.50 moves from lb1 to lb2, with a short downtime: lb2 has the highest score for VI_WEB',
         stay('192.0.2.60 192.0.2.51'),
       ],
     ],
@@ -94,7 +94,7 @@ describe('what becomes of the addresses', () => {
     const list = { addresses: 'list' } as const;
     expect(addressChanges(pair(), pair({}, list))).toEqual([stay()]);
     expect(addressChanges(pair({}, list), pair({ api: ['192.0.2.60/24', '192.0.2.51/25'] }, list))).toEqual([
-      '192.0.2.51 on lb2 becomes eth0/25, and is away for a moment',
+      '192.0.2.51 on lb2 becomes eth0/25, with a short downtime',
       stay('192.0.2.50 192.0.2.60'),
     ]);
   });
@@ -102,7 +102,7 @@ describe('what becomes of the addresses', () => {
   test('an address that comes to a second interface is added there', () => {
     const twice = pair({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] });
     expect(addressChanges(pair(), twice)).toEqual([
-      '192.0.2.50%eth0 starts again on lb1, and is away for a moment: another agent of vip-192.0.2.50',
+      '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new agent',
       '192.0.2.50%eth1 is added on lb1',
       stay('192.0.2.60 192.0.2.51'),
     ]);
@@ -115,14 +115,14 @@ describe('what becomes of the addresses', () => {
       return planNodes({ lb1, lb2: vrrpInstance({ before: check, priority: 120 }) }).plan;
     };
     expect(addressChanges(planWith(''), planWith('track_script {\nchk\n}\n'))).toEqual([
-      '192.0.2.1 moves from lb2 to lb1, without a break: lb1 has the highest score of VI_1',
+      '192.0.2.1 moves from lb2 to lb1, without downtime: lb1 has the highest score for VI_1',
     ]);
   });
 
   test('where no node was preferred, none is named from which an address moves', () => {
     const [line] = addressChanges(pair({ priorities: [100, 100] }), pair());
     expect(line).toBe(
-      '192.0.2.50 moves to lb1, and is away for a moment if it was elsewhere: lb1 has the highest score of VI_WEB',
+      '192.0.2.50 moves to lb1, with a short downtime if it was on another node: lb1 has the highest score for VI_WEB',
     );
   });
 });
@@ -133,6 +133,6 @@ test('swapped names of instances are said as such, and not as other priorities',
     'The group VI_WEB is now called VI_API.',
     'The group VI_API is now called VI_WEB.',
     'The checks stay the same.',
-    expect.stringMatching(/^After a node fails/),
+    expect.stringMatching(/^If a node fails/),
   ]);
 });

@@ -15,7 +15,7 @@ it('a change that causes a split brain under Keepalived is not called a change o
   const healthy = sideOf({ lb1, lb2 });
   const split = sideOf({ lb1, lb2: lb2.replace('virtual_router_id 1', 'virtual_router_id 2') });
   const comment = renderMarkdown(compareBundles(healthy, split), {});
-  expect(comment).toMatch(/Newly reported as wrong under Keepalived: .*virtual.{1,2}router.{1,2}id/);
-  expect(comment).not.toContain('Only texts differ');
-  expect(renderMarkdown(compareBundles(split, healthy), {})).toContain('Not reported any more: ');
+  expect(comment).toMatch(/New problem in the Keepalived configuration: .*virtual.{1,2}router.{1,2}id/);
+  expect(comment).not.toContain('Only comments');
+  expect(renderMarkdown(compareBundles(split, healthy), {})).toContain('No longer reported as a problem: ');
 });

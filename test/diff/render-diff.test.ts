@@ -17,8 +17,11 @@ const artefacts = diffArtefacts(
   [{ name: 'migrate.sh', text: 'a\nc\n' }],
 );
 const comparison: Comparison = {
-  summary: ['VI_1 is now active on lb1, before on lb2.', 'The checks stay the same.'],
-  moves: ['192.0.2.50 moves from lb2 to lb1', 'where they are, without a break: 192.0.2.60'],
+  summary: [
+    'VI_1 is now active on lb1. Before the change, it was active on lb2.',
+    'The checks stay the same.',
+  ],
+  moves: ['192.0.2.50 moves from lb2 to lb1', 'stay where they are, without downtime: 192.0.2.60'],
   commands: [
     '- pcs constraint location VI_1 prefers lb1=100',
     '+ pcs constraint location VI_1 prefers lb1=150',
@@ -28,11 +31,11 @@ const comparison: Comparison = {
 };
 const nothing: Comparison = { summary: [], commands: [], changes: [], artefacts: [] };
 
-const short = `What becomes of the addresses:
+const short = `Effect on the VIPs:
   192.0.2.50 moves from lb2 to lb1
-  where they are, without a break: 192.0.2.60
+  stay where they are, without downtime: 192.0.2.60
 
-VI_1 is now active on lb1, before on lb2.
+VI_1 is now active on lb1. Before the change, it was active on lb2.
 The checks stay the same.
 
 - pcs constraint location VI_1 prefers lb1=100
@@ -54,10 +57,10 @@ test('colours change nothing but the colours', () => {
 test('the markdown is a list of sentences above folded commands', () => {
   const folded = `### What changes in the Pacemaker migration
 
-- What becomes of the addresses:
+- Effect on the VIPs:
   - 192.0.2.50 moves from lb2 to lb1
-  - where they are, without a break: 192.0.2.60
-- VI_1 is now active on lb1, before on lb2.
+  - stay where they are, without downtime: 192.0.2.60
+- VI_1 is now active on lb1. Before the change, it was active on lb2.
 - The checks stay the same.
 
 <details><summary>2 changed commands</summary>
@@ -126,15 +129,15 @@ test('the same on both sides is no difference; other texts alone are no change i
   expect(renderText(nothing)).toBe('No difference.\n');
   expect(
     renderText({ ...nothing, artefacts }),
-  ).toBe(`The cluster stays the same. Only texts differ: comments, reasons, line numbers.
-Files that differ: migrate.sh (+1 −1). --texts shows how.
+  ).toBe(`The cluster stays the same. Only comments, explanations or line numbers differ.
+Files that differ: migrate.sh (+1 −1). Use --texts to see the changed lines.
 `);
 });
 
 test('edited files and lines without effect are named, whatever else changes', () => {
   const told = { edited: ['m/migrate.sh'], losses: ['x is ignored: it is of the other family'] };
   const text =
-    'Missing, or not as kp2pcm wrote them: m/migrate.sh.\nx is ignored: it is of the other family\n';
+    'These files are missing or were edited: m/migrate.sh.\nx is ignored: it is of the other family\n';
   expect(renderText({ ...nothing, artefacts, ...told })).toContain(`${text}The plan stays the same.\n`);
   expect(renderText({ ...nothing, ...told })).toBe(`No difference.\n${text}`);
 });

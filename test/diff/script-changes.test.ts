@@ -39,13 +39,14 @@ ${code}
 }
 
 const compare = (before: Side, after: Side) => compareBundles(writtenWith(before), writtenWith(after));
-const sameName = 'Another version of kp2pcm wrote the new files, although both call themselves 0.2.0.';
+const sameName =
+  'Another version of kp2pcm wrote the new files, although both have the version number 0.2.0.';
 const scriptCode = 'Script code has changed in rollback.sh.';
 
 test('new script code of a build with the same version number is not called a difference of texts', () => {
   const text = renderText(compare({}, { code: 'ipvsadm -C' }));
   expect(text).toContain(`${sameName}\n${scriptCode}\nThe plan stays the same.\n`);
-  expect(text).not.toContain('Only texts');
+  expect(text).not.toContain('Only comments');
 });
 
 test.each<[string, Side, string[] | undefined]>([

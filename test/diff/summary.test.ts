@@ -32,8 +32,8 @@ test('which failures move the addresses elsewhere than before comes first', () =
     return summaryOf(old, fresh, comparePlans(old, fresh))[0];
   };
   const cause = 'If check-chk_haproxy fails on lb1, VI_WEB';
-  expect(told('-60', '-10')).toBe(`${cause} stays there; before it moved to lb2.`);
-  expect(told('-10', '-60')).toBe(`${cause} moves to lb2; before it stayed there.`);
+  expect(told('-60', '-10')).toBe(`${cause} stays there. Before the change, it moved to lb2.`);
+  expect(told('-10', '-60')).toBe(`${cause} moves to lb2. Before the change, it stayed there.`);
   expect(told('-60', '-70')).toMatch(/score -70/);
 });
 
@@ -45,7 +45,7 @@ test('an address more is told where the addresses are, also in a shared resource
   const [before, after] = [plan(3), plan(4)];
   expect(summaryOf(before, after, comparePlans(before, after))).toEqual([
     'The checks stay the same.',
-    'After a node fails, its addresses are up elsewhere in about 3.1 s, as before.',
+    'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
   ]);
 });
 
@@ -65,7 +65,7 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
   expect(summaryOf(former, now, comparePlans(former, now))).toEqual([
     'interface-eth0 is a new check (link of eth0, at once): VI_WEB: cannot run where eth0 has no link.',
     'link-eth0 is no longer checked.',
-    'After a node fails, its addresses are up elsewhere in about 3.1 s, as before.',
+    'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
   ]);
 });
 
@@ -74,12 +74,12 @@ describe('the sentences about a change', () => {
     [
       'another priority',
       { lb1: lb1.replace('priority 150', 'priority 160'), lb2 },
-      'The priority of VI_WEB is now 160 on lb1 (before 150); it stays active on lb1.',
+      'The priority of VI_WEB is now 160 on lb1 (was 150). The group stays active on lb1.',
     ],
     [
       'another active node',
       { lb1: lb1.replace('priority 150', 'priority 90'), lb2 },
-      'VI_WEB is now active on lb2, before on lb1.',
+      'VI_WEB is now active on lb2. Before the change, it was active on lb1.',
     ],
     [
       'another preferred node with nopreempt',
@@ -87,22 +87,22 @@ describe('the sentences about a change', () => {
         lb1: lb1.replace('priority 150', 'priority 90\nnopreempt'),
         lb2: lb2.replace('priority 100', 'priority 100\nnopreempt'),
       },
-      'VI_WEB now prefers lb2, but does not return to it by itself.',
+      'VI_WEB now prefers lb2, but does not fail back to it automatically.',
     ],
     [
       'another interval of a check',
       onBoth('interval 2', 'interval 5'),
-      'check-chk_haproxy now runs every 5s, fall 2, rise 2, before every 2s, fall 2, rise 2.',
+      'check-chk_haproxy now runs every 5s, fall 2, rise 2 (was: every 2s, fall 2, rise 2).',
     ],
     [
       'another weight',
       onBoth('weight -60', 'weight -70'),
-      'check-chk_haproxy now has another effect: VI_WEB: score -70 where chk_haproxy fails.',
+      'check-chk_haproxy now has a different effect: VI_WEB: score -70 where chk_haproxy fails.',
     ],
     [
       'another time of failover',
       onBoth('advert_int 1', 'advert_int 3'),
-      'After a node fails, its addresses are up elsewhere in about 8.5 s; it was 3.1 s.',
+      'If a node fails, its VIPs are up on another node after about 8.5 s instead of 3.1 s.',
     ],
     [
       'a further node',
@@ -129,7 +129,7 @@ describe('the sentences about a change', () => {
     ) as [Plan, Plan];
     const sentences = summaryOf(before, after, comparePlans(before, after));
     expect(sentences.filter((sentence) => /priorit|node2/.test(sentence))).toEqual([
-      'The priority of VI_WEB is now 160 on lb1 (before 150).',
+      'The priority of VI_WEB is now 160 on lb1 (was 150).',
       "node2 is assumed: only one node's configuration is given, and the names and priorities of its peers are not known.",
     ]);
   });
@@ -137,7 +137,7 @@ describe('the sentences about a change', () => {
   test('a score that only holds before the first report of the checks is explained', () => {
     const about = (sentences: readonly string[]) => sentences.filter((sentence) => /reported/.test(sentence));
     expect(about(told(onBoth('weight -60', 'weight -160')))).toEqual([
-      'Constraints that end in -unreported get another score with the same effect: until its checks have reported, a node takes no addresses from another one.',
+      'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.',
     ]);
     expect(about(told({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 }))).toEqual([]);
   });
@@ -150,12 +150,14 @@ describe('the sentences about a change', () => {
     const more = (text: string) => blocks + text.replace(/^ +chk_haproxy\n/m, `$&${checks.join('\n')}\n`);
     const sentences = told({ lb1: more(lb1), lb2: more(lb2) });
     expect(sentences).toHaveLength(10);
-    expect(sentences.at(-1)).toMatch(/^\d+ more changes; --format json has all\.$/);
+    expect(sentences.at(-1)).toMatch(
+      /^\d+ more changes are not shown\. Use --format json to see all of them\.$/,
+    );
   });
 
   test('an option can change the cluster, too', () => {
     expect(told({ lb1, lb2 }, { clusterName: 'web' })).toContain(
-      'The cluster is now called web; it was lb1-lb2.',
+      'The cluster is now called web instead of lb1-lb2.',
     );
   });
 

@@ -110,7 +110,7 @@ function makePackages(): void {
 
 const isReady = ['git', 'curl'].every(requireTool);
 const raisePriority = "sed -i 's/priority 100/priority 200/' clusters/db/db2.conf";
-const priorityEffect = 'VI_0 is now active on db2, before on db1.';
+const priorityEffect = 'VI_0 is now active on db2. Before the change, it was active on db1.';
 
 describe.skipIf(!isReady)('the recipes for pull requests', () => {
   beforeAll(async () => {

@@ -22,15 +22,15 @@ it('shows what is up at each moment of the migration and of the way back', () =>
   expect(migrationOf(subject.plan, start).map(upAt)).toEqual([
     [
       ['Before', addresses, 'Keepalived on lb1 and lb2'],
-      ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker only watches'],
-      ['Cutover', addresses, 'no failover, about 0.1 s', 'Pacemaker only watches'],
+      ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker in maintenance mode'],
+      ['Cutover', addresses, 'no failover for about 0.1 s', 'Pacemaker in maintenance mode'],
       ['After', addresses, 'Pacemaker'],
     ],
     [
-      ['After', addresses, 'Pacemaker'],
-      ['Pause', addresses, 'Pacemaker only watches', 'no failover'],
-      ['Return', addresses, 'Pacemaker only watches', 'Keepalived on lb1', 'no failover'],
-      ['Before', addresses, 'Keepalived on lb1', 'Keepalived on lb2'],
+      ['Migrated', addresses, 'Pacemaker'],
+      ['Paused', addresses, 'Pacemaker in maintenance mode', 'no failover'],
+      ['Handover', addresses, 'Pacemaker in maintenance mode', 'Keepalived on lb1', 'no failover'],
+      ['Rolled back', addresses, 'Keepalived on lb1', 'Keepalived on lb2'],
     ],
   ]);
 });

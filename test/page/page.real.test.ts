@@ -48,7 +48,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     await input.uploadFile(join(browser.folder, 'lb1.conf'));
     await open.says('The configuration of node2 is assumed');
     await open.click('button', 'Switch off lb1');
-    await open.says('Pacemaker moves the addresses to node2');
+    await open.says('Pacemaker moves the VIPs to node2');
     await open.page.evaluate((text) => {
       const dropped = new DataTransfer();
       dropped.items.add(new File([text], 'lb2.conf'));
@@ -72,17 +72,15 @@ describe.skipIf(!ready)('the page in a browser', () => {
   it('moves the addresses when a node, a check or a link fails, also by the keyboard', async () => {
     const open = await openExample();
     await open.click('button', 'Fail chk_haproxy on lb1');
+    await open.says('Keepalived moves the VIPs to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90.');
     await open.says(
-      'Keepalived moves the addresses to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90.',
-    );
-    await open.says(
-      'Pacemaker moves the addresses to lb2 in about 4.5 s: lb2 has 1100, lb1 has 1150 − 60 = 1090.',
+      'Pacemaker moves the VIPs to lb2 in about 4.5 s: lb2 has 1100, lb1 has 1150 − 60 = 1090.',
     );
     await (await open.find('button', 'Switch off lb2')).focus();
     await open.page.keyboard.press('Enter');
     await open.says('lb2 fails');
     await open.click('button', 'Cut eth0 on lb1');
-    await open.says('Pacemaker stops the addresses');
+    await open.says('Pacemaker stops the VIPs');
     await open.click('button', 'Repair everything');
     await open.find('button', 'Cut eth0 on lb1');
     expectQuiet(open);
@@ -94,7 +92,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const folder = new URL('../../fixtures/companion/follows-database/', import.meta.url);
     const files = ['db1.conf', 'db2.conf', 'kp2pcm.yaml'].map((name) => new URL(name, folder).pathname);
     await input.uploadFile(...files);
-    await open.says('VI_REDIS is where redis-clone is promoted');
+    await open.says('VI_REDIS runs where redis-clone is promoted');
     await open.click('button', 'Switch off db1');
     await open.says('db1 fails');
     const event = await open.page.$eval('.event', (element) => element.textContent);

@@ -51,9 +51,7 @@ describe.skipIf(!ready)('kp2pcm verify', () => {
     });
     const { exitCode, stdout } = await verify([], { env });
     expect(stdout).toMatch(/ that no message announces/);
-    expect(stdout).toMatch(
-      /UNANNOUNCED: At the start: Keepalived starts the addresses on lb1, Pacemaker .* lb2/,
-    );
+    expect(stdout).toMatch(/UNANNOUNCED: At the start: Keepalived starts the VIPs on lb1, Pacemaker .* lb2/);
     expect(stdout).toMatch(/decided by lb1\.conf:1, lb1\.conf:5/);
     expect(exitCode).toBe(1);
   });

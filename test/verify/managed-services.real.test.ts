@@ -41,7 +41,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       expect(report.neverStarted).toBeUndefined();
       expect(report.agrees).toBe(true);
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([
-        'KP354 At the start: Keepalived runs the addresses nowhere, Pacemaker starts the addresses on lb1 (VI_1)',
+        'KP354 At the start: Keepalived runs the VIPs on no node, Pacemaker starts the VIPs on lb1 (VI_1)',
       ]);
     });
 
@@ -91,7 +91,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       const report = await playedWith('', { companion });
       expect(unannounced(report)).toBe('');
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toContain(
-        'KP356 At the start: Keepalived starts the addresses on lb2, Pacemaker starts the addresses on lb1 (VI_2)',
+        'KP356 At the start: Keepalived starts the VIPs on lb2, Pacemaker starts the VIPs on lb1 (VI_2)',
       );
     });
   },

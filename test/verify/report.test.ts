@@ -91,7 +91,7 @@ describe('the report of a verification', () => {
     const { differences } = await playScores(subject, []);
     expect(differences.map(({ sentence, pacemaker }) => [sentence, pacemaker])).toEqual([
       [
-        'After n1 fails, then n2 fails: Keepalived moves the addresses to n3, Pacemaker runs the addresses nowhere (VI_1)',
+        'After n1 fails, then n2 fails: Keepalived moves the VIPs to n3, Pacemaker runs the VIPs on no node (VI_1)',
         [],
       ],
     ]);
@@ -101,7 +101,7 @@ describe('the report of a verification', () => {
     const { differences } = await reported(better.replaceAll('192.0.2.50', '192.0.2.51'), lesser);
     expect(differences[0]).toMatchObject({ announced: true, codes: ['KP204'], events: [] });
     expect(differences[0]?.sentence).toMatch(
-      /At the start: Keepalived runs the addresses on lb1 and lb2 at the same time/,
+      /At the start: Keepalived runs the VIPs on lb1 and lb2 at the same time/,
     );
     expect(differences[0]?.lines.length).toBeGreaterThan(0);
   });

@@ -35,23 +35,23 @@ test('each event has what both do, in which time, and why', () => {
     [
       [
         "chk_haproxy fails on lb1",
-        "moves the addresses to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90",
-        "moves the addresses to lb2 in about 4.5 s: lb2 has 1100, lb1 has 1150 − 60 = 1090",
+        "moves the VIPs to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90",
+        "moves the VIPs to lb2 in about 4.5 s: lb2 has 1100, lb1 has 1150 − 60 = 1090",
       ],
       [
         "lb2 fails",
-        "moves the addresses to lb1 within 3.6 s: lb1 has 150 − 60 = 90, lb2 is off",
-        "moves the addresses to lb1 in about 4.4 s: lb1 has 1150 − 60 = 1090, lb2 is off",
+        "moves the VIPs to lb1 within 3.6 s: lb1 has 150 − 60 = 90, lb2 is down",
+        "moves the VIPs to lb1 in about 4.4 s: lb1 has 1150 − 60 = 1090, lb2 is down",
       ],
       [
         "eth0 of lb1 goes down",
-        "stops the addresses at once: lb1 is in FAULT, lb2 is off",
-        "stops the addresses in about 3.5 s: lb1 cannot run them, lb2 is off",
+        "stops the VIPs at once: lb1 is in FAULT, lb2 is down",
+        "stops the VIPs in about 3.5 s: lb1 cannot run the VIPs, lb2 is down",
       ],
       [
         "lb2 returns",
-        "starts the addresses on lb2 within 3.6 s: lb2 has 100, lb1 is in FAULT",
-        "starts the addresses on lb2 when its checks have reported: lb2 has 1100, lb1 cannot run them",
+        "starts the VIPs on lb2 within 3.6 s: lb2 has 100, lb1 is in FAULT",
+        "starts the VIPs on lb2 when its checks have reported: lb2 has 1100, lb1 cannot run the VIPs",
       ],
     ]
   `);

@@ -243,7 +243,7 @@ describe('a node that has just started', () => {
         constraint.kind === 'unreported' ? { ...constraint, score: -1000 } : constraint,
       ]),
     ).toContain(
-      'At the start, until its checks have reported: Keepalived starts the addresses on n1, Pacemaker runs the addresses nowhere (VI_1)',
+      'At the start, until its checks have reported: Keepalived starts the VIPs on n1, Pacemaker runs the VIPs on no node (VI_1)',
     );
   });
 });
