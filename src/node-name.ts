@@ -1,11 +1,14 @@
-/** Names that say what a file is, not whose it is. */
+/** Generic file names, which do not identify a node. */
 const genericFile = /^(?:keepalived|conf|config|default|old|new|before|after|orig|bak|<stdin>|)$/i;
 const genericDirectory = /^(?:keepalived|etc|conf|config|conf\.d|files|rootfs|)$/i;
 
-/** The name of a node when nobody said one and the file does not tell. */
+/** The default node name, used if the user gives none and the file name does not contain one. */
 export const assumedNodeName = 'node1';
 
-/** Host names as the resolver and Corosync take them, with the underscore that some sites use. */
+/**
+ * True if the name is a host name that the resolver and Corosync accept. Underscores are allowed, because some sites
+ * use them.
+ */
 export function isNodeName(name: string): boolean {
   return (
     name.length <= 255 && name.split('.').every((label) => /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(label))
@@ -13,8 +16,8 @@ export function isNodeName(name: string): boolean {
 }
 
 /**
- * The node's name that a file's own name tells: `lb1.conf` and `keepalived-lb1.conf` → `lb1`;
- * nothing when it has the name that such files have on every node.
+ * Derives a node name from a file name: both `lb1.conf` and `keepalived-lb1.conf` give `lb1`. Returns undefined for a
+ * generic name such as `keepalived.conf`.
  */
 export function nodeNameOfFile(path: string): string | undefined {
   const base = path.split('/').at(-1) ?? '';
@@ -24,12 +27,15 @@ export function nodeNameOfFile(path: string): string | undefined {
   return genericFile.test(stem) ? undefined : stem;
 }
 
-/** What package managers, editors, browsers and rotations put behind the name of a copy. */
+/** Matches the suffixes that package managers, editors, browsers and backup tools add to the name of a copied file. */
 const copyMark =
   /(?:\.(?:old|new|orig|bak|backup|saved?|copy|conf|cfg|txt|rpm(?:new|orig|save)|(?:dpkg|ucf)-\w+)|\.?~(?:\d+~)?| ?\(\d+\)| - Copy)$/i;
 const numberOrDate = /(\.conf)[-_.](?:\d{1,3}|\d{4}-?\d\d-?\d\d[\d_:T.-]*)$/i;
 
-/** Without the marks of copies: `lb1 (1).conf`, `lb1.conf.txt`. Behind .conf stands a node's name only in `keepalived.conf.lb1`. */
+/**
+ * Removes extensions and copy suffixes from a file name, as in `lb1 (1).conf` or `lb1.conf.txt`. Text after `.conf` is
+ * kept only for names like `keepalived.conf.lb1`, where it is the node name.
+ */
 function withoutEndings(name: string): string {
   const shorter = name
     .replace(/^(?!keepalived\.)(.+?)\.conf\b.*$/i, '$1')
@@ -38,7 +44,7 @@ function withoutEndings(name: string): string {
   return shorter === name ? name : withoutEndings(shorter);
 }
 
-/** The node's name that the directories of a file tell: `lb1/etc/keepalived/keepalived.conf` → `lb1`. */
+/** Derives a node name from the directories in a path: `lb1/etc/keepalived/keepalived.conf` gives `lb1`. */
 export function nodeNameOfDirectory(absolutePath: string): string | undefined {
   const directories = absolutePath.split('/').slice(0, -1);
   return directories.findLast((directory) => !genericDirectory.test(directory));

@@ -17,7 +17,7 @@ import { conditionsWithoutNode, withoutSuperseded } from './keepalived/words/one
 import { shownSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
-/** files → logical text → AST → configuration, node by node. */
+/** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
 export function readNodes({ nodes, files, options }: TranslateInput) {
   const release = options.keepalived ?? defaultRelease;
   const alone = nodes.map((node) => {
@@ -25,9 +25,9 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     const includes = absoluteIncludes && { absoluteIncludes };
     const reading = readNode({ path, configId: name, files, release, ...includes });
     const { value: text } = reading;
-    // After an error of the reader, the configuration is not what the author wrote.
+    // If the reader reports an error, the text that it returns is incomplete.
     const unread = fewEnough(reading.diagnostics);
-    // No file could be read.
+    // None of the node's files could be read.
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
     const has = (codes: ReadonlySet<string>) => reading.diagnostics.some(({ code }) => codes.has(code));
     const other = notAConfiguration(text, named ? name : 'NODE', !has(doubtfulIncludes));
@@ -58,7 +58,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     readerLines,
     configurations,
     unread,
-    /** All messages about each node alone. */
+    /** All messages that do not depend on a comparison between the nodes. */
     diagnostics: [
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
@@ -74,7 +74,10 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
   };
 }
 
-/** The scripts in the copy of a node's files: those of this machine may be others. */
+/**
+ * Returns a function that reads a script from the node's copied files. Scripts on the local machine are never read,
+ * because they may differ from those on the node.
+ */
 function scriptsOf({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
@@ -84,7 +87,10 @@ function scriptsOf({ path, absoluteIncludes }: NodeInput, files: FileTree): Read
   };
 }
 
-/** A tree that a program has made of the configurations alone may throw for anything else. */
+/**
+ * Reads a file, or returns undefined if that throws. A library user's file tree may throw for any file that is not a
+ * configuration.
+ */
 function readIfPossible(files: FileTree, name: string) {
   try {
     return files.read(name);
@@ -95,7 +101,10 @@ function readIfPossible(files: FileTree, name: string) {
 
 type Reading = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
 
-/** Included files that several nodes share: in one message, since they usually come from one directory. */
+/**
+ * Reports included files that several nodes read from the same copy. One message covers all of them, because they
+ * usually come from one directory.
+ */
 function sharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
   const mains = new Set(nodes.map(({ path }) => path));
   const files = new Set(nodes.flatMap(({ text }) => [...text.sources.keys()]));
@@ -115,19 +124,19 @@ function sharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
   });
 }
 
-/** Every error, and a limited number of the other messages. */
+/** Keeps all errors, but limits the number of warnings and notes. */
 function fewEnough(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   let others = 0;
   return diagnostics.filter(({ severity }) => severity === 'error' || ++others <= findingsPerStage);
 }
 
-/** A corrected line would show the password of its command. */
+/** Drops the suggested correction from a message if the corrected line would reveal a password in a command. */
 function withoutPassword(diagnostic: Diagnostic): Diagnostic {
   const { suggestion, ...others } = diagnostic;
   return suggestion && hasCommandPassword(suggestion.text) ? others : diagnostic;
 }
 
-/** Sorted by place, without messages that a more exact one replaces; one message for a line that several nodes share. */
+/** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
 export function inOrder(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const sorted = withoutSuperseded(sortDiagnostics(diagnostics)).map(withoutPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];

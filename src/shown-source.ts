@@ -3,15 +3,19 @@ import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { maskedSecret, withoutCommandPasswords } from './keepalived/secrets.ts';
 import type { ShownSource } from './translation.ts';
 
-/** A line with a password: everything after the keyword is masked. Common misspellings of the keyword are included. */
+/** Matches a password keyword and the value after it. Common misspellings of the keyword match too. */
 const secretLine =
   /((?:^|[\s{])(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*|key\s+\d+)[\s=]+)(?:"[^"]*"?|[^\s{}]+)/gi;
 
-/** A code frame shows no more of a line; looking for passwords in megabytes of one line would take minutes. */
+/**
+ * The maximum number of characters kept of each source line. Searching a line of several megabytes for passwords would
+ * take minutes.
+ */
 export const shownCharacters = 2000;
 
 /**
- * The sources as code frames may show them: passwords are masked after their keyword, in definitions and in commands.
+ * Returns the source files in the form that messages may quote. Passwords are masked after their keyword, in variable
+ * definitions and in commands.
  */
 export function shownSources(
   texts: readonly NodeText[],
@@ -30,8 +34,8 @@ export function shownSources(
 }
 
 /**
- * Masks secrets wherever they appear. They are found by their beginning: comparing each of thousands of lines with each of
- * thousands of passwords would take minutes.
+ * Returns a function that masks every occurrence of the secrets in a line. The secrets are indexed by their first
+ * characters, because comparing thousands of lines with thousands of passwords would take minutes.
  */
 function maskOf(secrets: ReadonlySet<string>): (line: string) => string {
   const lengths = new Map<string, Set<number>>();
@@ -55,5 +59,8 @@ function maskOf(secrets: ReadonlySet<string>): (line: string) => string {
   };
 }
 
-/** Masking shorter ones would hide half the file and protect nothing. */
+/**
+ * Secrets shorter than this are not searched for. Masking them everywhere would hide much of the file and protect
+ * nothing.
+ */
 const shortestSecret = 4;

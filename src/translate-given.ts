@@ -12,15 +12,18 @@ import { isAboutSeveralClusters, putSeveralClustersFirst } from './survey/severa
 import { translate } from './translate.ts';
 import type { NodeInput, ShownSource, TranslateInput, Translation } from './translation.ts';
 
-/** What was read of kp2pcm.yaml. */
+/** The result of reading kp2pcm.yaml. */
 export interface ReadSettings {
-  /** Absent if it has an error. */
+  /** The parsed settings. Absent if kp2pcm.yaml has an error. */
   readonly companion?: Companion | undefined;
   readonly diagnostics: readonly Diagnostic[];
   readonly sources: readonly ShownSource[];
 }
 
-/** Translates what somebody gives for a cluster: its configurations with kp2pcm.yaml, and no file that is probably the wrong one. */
+/**
+ * Translates the configurations of a cluster together with its kp2pcm.yaml. Unlike `translate`, this function also
+ * validates the node names, and rejects a file that is probably the wrong one.
+ */
 export function translateGiven(
   input: TranslateInput,
   {
@@ -49,8 +52,9 @@ export function translateGiven(
 }
 
 /**
- * Refuses a node without a vrrp_instance if others have some: usually its file is wrong, and the plan would keep all
- * addresses off it. It is taken if --bystander names it, or if nothing is wrong with its file and two others have every instance.
+ * Rejects a node that has no vrrp_instance while other nodes have one. Usually its file is wrong, and the plan would
+ * keep all VIPs off that node.
+ * The node is accepted if --bystander names it, or if its file is intact and two other nodes have every instance.
  */
 function withoutIdleNodes(
   translation: Translation,
@@ -72,12 +76,15 @@ function withoutIdleNodes(
   const problems = idle.map((node) => idleNode(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
-  // The other messages are about a plan that is not written.
+  // The remaining messages are dropped, because they describe a plan that will not be written.
   const several = translation.diagnostics.filter(isAboutSeveralClusters);
   return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
 
-/** An include that is lost, a brace too many or too few, a merge conflict, a block that Keepalived skips. */
+/**
+ * Codes of messages that indicate a damaged file: a missing include, unbalanced braces, a merge conflict, or a block
+ * that Keepalived skips.
+ */
 const broken = codesOf(
   readerFindings.includeNotRead,
   readerFindings.includeMatchesNothing,
@@ -91,7 +98,10 @@ const broken = codesOf(
   keepalivedFindings.skippedBlock,
 );
 
-/** Whether a file has blocks, and nothing in it, or in what may be included, is missing, cut off or unknown to Keepalived. */
+/**
+ * True if a file has directives, and neither the file nor its includes are missing, truncated or contain unknown
+ * keywords.
+ */
 function isWhole(path: string, nodes: readonly NodeInput[], { plan, diagnostics }: Translation): boolean {
   const others = new Set(nodes.map((node) => node.path).filter((other) => other !== path));
   const fates = plan?.fates.filter(({ file }) => !others.has(file)) ?? [];
@@ -102,7 +112,7 @@ function isWhole(path: string, nodes: readonly NodeInput[], { plan, diagnostics 
   );
 }
 
-/** If no node has an instance, KP201 reports it for the first file. */
+/** Adds the probable cause to error KP201, which reports for the first file that no node has a vrrp_instance. */
 function withCause(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
   const mistake = mistakeOf(first.path, translation);
@@ -119,7 +129,7 @@ function lostIncludesOf(path: string, diagnostics: readonly Diagnostic[]): Diagn
   return diagnostics.filter(({ code, at }) => missingIncludes.has(code) && at?.file === path);
 }
 
-/** The message about the line that was meant to begin a vrrp_instance. */
+/** Returns the warning about a line that was meant to open a vrrp_instance, if there is one. */
 function mistakeOf(path: string, { sources, diagnostics }: Translation): Diagnostic | undefined {
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   return diagnostics.find(
@@ -130,13 +140,19 @@ function mistakeOf(path: string, { sources, diagnostics }: Translation): Diagnos
   );
 }
 
-/** The error that a file has no vrrp_instance, which begins with the mistake that is its cause. */
+/**
+ * Merges the error "no vrrp_instance" with the warning about the mistake that caused it. The mistake becomes the first
+ * line.
+ */
 function withMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
   return { ...mistake, code: error.code, severity: error.severity, detail };
 }
 
-/** Why a file has no vrrp_instance; nothing if it has a block, and may be what was meant. */
+/**
+ * Explains why a file has no vrrp_instance. Returns undefined if the file has other blocks and may therefore be
+ * intentional.
+ */
 function causeOf(path: string, { sources, diagnostics }: Translation): string | undefined {
   if (lostIncludesOf(path, diagnostics).length > 0) return 'Its included files were not found.';
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
@@ -162,7 +178,7 @@ function idleNode({ name, path }: NodeInput, translation: Translation): Diagnost
   return mistake ? withMistake(error, mistake) : error;
 }
 
-/** Names that no node can have, or that two have. */
+/** Reports node names that are not valid or that are used twice. */
 export function checkNames(nodes: readonly NodeInput[]): Diagnostic[] {
   const bad = nodes
     .filter(({ name }) => !isNodeName(name))

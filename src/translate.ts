@@ -22,16 +22,17 @@ import type { TranslateInput, Translation } from './translation.ts';
 import { asAnnounced } from './verify/deviations.ts';
 
 /**
- * The complete translation: files → logical text → AST → configuration of each node → cluster → plan.
- * Never throws for bad input: errors are in the diagnostics, and the plan is absent if there are any.
+ * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
+ * plan.
+ * Bad input never causes an exception. Errors are returned as diagnostics, and the plan is then absent.
  */
 export function translate(input: TranslateInput): Translation {
   const { nodes, options } = input;
   const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
-  // A text that was read only in part is used only to find its secrets: other messages about it would be wrong.
+  // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
   if (hasErrors(unread)) return { diagnostics: inOrder(unread), sources };
   const cluster = join(nodes, configurations);
-  // It comes first, because most other messages are then only its consequence.
+  // The warning about several clusters is listed first, because most other messages follow from it.
   const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
@@ -54,12 +55,12 @@ export function translate(input: TranslateInput): Translation {
       ...checksOfStandbys(elections, inPacemaker),
     ];
     const diagnosed = [...several, ...faultsOnce(inOrder(all))];
-    // What people have accepted is decided.
+    // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.
     const faults = failoverFaults(diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)));
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
   }
-  // Without a plan, its assumptions and losses are not reported.
+  // There is no plan, so warnings about the plan's assumptions and approximations are dropped.
   const errors = ofTheCluster.filter(isError);
   return {
     diagnostics: [...several, ...inOrder([...diagnostics, ...atCause(errors, diagnostics)])],
@@ -74,7 +75,8 @@ export interface Description extends Pick<Translation, 'diagnostics' | 'sources'
 }
 
 /**
- * The first half: files → configuration of each node. The nodes are not compared, and no vrrp_instance is required.
+ * Reads the configuration of each node without translating it. The nodes are not compared, and they need no
+ * vrrp_instance.
  */
 export function describeNodes(input: TranslateInput): Description {
   const { readings, unread, diagnostics, sources } = readNodes(input);
@@ -87,7 +89,10 @@ export function describeNodes(input: TranslateInput): Description {
   return { document: configDocument(described), diagnostics: all, sources };
 }
 
-/** That nothing is left to translate follows from a brace or a block that is not what it was meant to be: it moves there. */
+/**
+ * If a misplaced brace or block leaves no VIPs to translate, points the error "no VIPs" at that mistake. After a
+ * surplus closing brace, the error is dropped.
+ */
 function atCause(errors: readonly Diagnostic[], said: readonly Diagnostic[]): Diagnostic[] {
   const isSurplus = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
   const cause = said.find((diagnostic) => causes.has(diagnostic.code) || isSurplus(diagnostic));
@@ -105,12 +110,12 @@ export interface Draft extends Pick<Translation, 'diagnostics' | 'sources'> {
   readonly text?: string;
 }
 
-/** files → configuration of each node → cluster → plan → draft of kp2pcm.yaml. */
+/** Reads the configurations and returns a draft of kp2pcm.yaml for their cluster. */
 export function initCompanion(input: TranslateInput): Draft {
   const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
   if (hasErrors(unread)) return { diagnostics: inOrder(unread).filter(isError), sources };
   const cluster = join(input.nodes, configurations);
-  // For a draft, warnings about the configurations are not needed.
+  // A draft does not need the warnings about the configurations, so only errors are reported.
   const errors = inOrder([...diagnostics, ...cluster.diagnostics]).filter(isError);
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);

@@ -12,29 +12,32 @@ import type { AgentProfile, Plan } from './plan/plan.ts';
 export interface NodeInput {
   /** The node's name in the cluster, and the config-id for `@id` lines. */
   readonly name: string;
-  /** Its main configuration file, in the file tree's terms. */
+  /** The path of the node's main configuration file in the file tree. */
   readonly path: string;
-  /** The same file as the user would name it in a command. Absent: as `path`. */
+  /** The path of the same file as the user would type it on the command line. Defaults to `path`. */
   readonly givenAs?: string;
-  /** False when the name was not given: it is an assumption, and an editable variable in the scripts. */
+  /**
+   * False if the user did not give the node name. The name is then an assumption, and a variable that can be edited in
+   * the scripts.
+   */
   readonly named: boolean;
-  /** How absolute paths in its includes are resolved. Absent: as paths of the file tree. */
+  /** How absolute paths in the node's include lines are resolved. By default, they are paths in the file tree. */
   readonly absoluteIncludes?: AbsoluteIncludes;
 }
 
 /**
- * The pcs syntax of the commands: `portable` works with pcs 0.10.8 to 0.12, with some warnings in 0.12; the others work with
- * that series without a warning.
+ * The pcs versions for which commands can be written. `portable` works with pcs 0.10.8 to 0.12, but causes some
+ * warnings in 0.12. Each other value works with its own pcs series without warnings.
  */
 export const pcsDialects = ['portable', '0.10', '0.11', '0.12'] as const;
 export type PcsDialect = (typeof pcsDialects)[number];
 
 export interface TranslateOptions {
-  /** The release of keepalived on the nodes; default: 2.2. */
+  /** The Keepalived release on the nodes. The default is 2.2. */
   readonly keepalived?: Release;
   /** Overrides the quorum policy that follows from the number of nodes. */
   readonly quorum?: QuorumPolicy;
-  /** The Pacemaker cluster's name; default: as in `earlierPlan`, else the names of the nodes. */
+  /** The name of the Pacemaker cluster. Defaults to the name in `earlierPlan`, or else to the joined node names. */
   readonly clusterName?: string;
   /** The pcs syntax of the plan's commands; default: `portable`. */
   readonly pcs?: PcsDialect;
@@ -42,24 +45,37 @@ export interface TranslateOptions {
   readonly fencing?: 'none';
   /** The settings of kp2pcm.yaml. */
   readonly companion?: Companion;
-  /** Services that are only checked become resources of the cluster. */
+  /** If true, services that Keepalived only checks become cluster resources. */
   readonly manageServices?: boolean;
   /** The health checker of the virtual servers: Keepalived without VRRP (default), or ldirectord. */
   readonly lvs?: LvsKeeper;
-  /** The translation of use_vmac: the addresses move to the base interface (default), or keep a macvlan with their MAC. */
+  /**
+   * How use_vmac is translated: the VIPs either move to the base interface (default), or keep a macvlan with their
+   * virtual MAC address.
+   */
   readonly vmac?: VmacKeeping;
-  /** Whose resource agents the cluster uses; default: as in `earlierPlan`, else `standard`. */
+  /** The profile that selects the resource agents. Defaults to the profile of `earlierPlan`, or else to `standard`. */
   readonly agents?: AgentProfile;
-  /** Short, linear scripts for a first migration, in the standard profile; default: as in `earlierPlan`, else false. */
+  /**
+   * If true, the scripts are short and linear, for a first migration in the standard profile. Defaults to the setting
+   * of `earlierPlan`, or else to false.
+   */
   readonly plain?: boolean;
   /**
-   * In the fast profile: whether each VIP has its own resource, or those of an instance share one; default: as in
-   * `earlierPlan` or `former`, else `migrating`. Without `agents`, `migrating` and `list` select the fast profile.
+   * In the fast profile, selects whether each VIP has its own resource or the VIPs of an instance share one. Defaults
+   * to the form in `earlierPlan` or `former`, or else to `migrating`.
+   * If `agents` is not set, `migrating` and `list` select the fast profile.
    */
   readonly addresses?: AddressForm;
-  /** The plan that a cluster may have already. The new plan keeps its profile, forms of VIPs, cluster name and token. */
+  /**
+   * The plan that may already be running on the cluster. The new plan keeps its profile, kinds of VIP resources,
+   * cluster name and Corosync token timeout.
+   */
   readonly earlierPlan?: Plan;
-  /** By group, in the plan before this one, which a cluster may have: one address more must not rebuild the others. */
+  /**
+   * The kind of VIP resource that each group had in the previous plan. Groups keep that kind, so that adding one VIP
+   * does not recreate the others.
+   */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }
 
@@ -70,7 +86,7 @@ export const lvsKeepers = ['keepalived', 'ldirectord'] as const;
 export type LvsKeeper = (typeof lvsKeepers)[number];
 
 export interface TranslateInput {
-  /** In the order given, which only changes the order of listings. */
+  /** The nodes of the cluster. Their order affects only the order of listings. */
   readonly nodes: readonly NodeInput[];
   readonly files: FileTree;
   readonly options: TranslateOptions;
@@ -86,7 +102,10 @@ export const artefactNames = [
 ] as const;
 export type ArtefactName = (typeof artefactNames)[number];
 
-/** What a plan can be written as besides, each for tools of its own: `--emit` prints it, and no bundle has it. */
+/**
+ * Other formats of a plan, each for a different tool. `--emit` prints them, but they are not written to the output
+ * directory.
+ */
 export const targets = {
   pcs: 'configure.sh',
   cib: 'cib.xml',
@@ -97,14 +116,14 @@ export const targets = {
 export type TargetName = (typeof targets)[keyof typeof targets];
 export const targetNames: readonly TargetName[] = Object.values(targets);
 
-/** One file of the bundle. */
+/** One generated file of an output directory. */
 export interface Artefact {
   readonly name: ArtefactName;
   readonly text: string;
   readonly executable: boolean;
 }
 
-/** A source text for code frames. Secrets in its lines are already masked. */
+/** A source file that messages can quote. Secrets in its lines are already masked. */
 export interface ShownSource {
   readonly name: string;
   readonly lines: readonly string[];
@@ -113,7 +132,7 @@ export interface ShownSource {
 export interface Translation {
   /** Absent when a diagnostic is an error. */
   readonly plan?: Plan;
-  /** Keepalived's elections among the nodes, with which the plan is compared. Present if there is a plan. */
+  /** The VRRP elections among the nodes, against which `verify` compares the plan. Present whenever there is a plan. */
   readonly elections?: readonly ElectionGroup[];
   readonly diagnostics: readonly Diagnostic[];
   readonly sources: readonly ShownSource[];

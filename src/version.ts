@@ -1,2 +1,5 @@
-/** The version in package.json; a test holds the two together. Written here so that no stage reads a file for it. */
+/**
+ * The version of kp2pcm. It repeats package.json so that no file has to be read at run time, and a test checks that
+ * both agree.
+ */
 export const version = '0.3.0';

@@ -20,7 +20,7 @@ import { createSeparationTest } from './host-groups.ts';
 
 export const onOneNode = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
-/** Where a line of the instance is; its first one if there is none. */
+/** Returns the position of a line of an instance, or the position of the instance itself if the line is absent. */
 export function placeOf({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
@@ -29,7 +29,10 @@ export function nodesOf(members: readonly Member[], between = ', '): string {
   return members.map(({ node }) => node).join(between);
 }
 
-/** The first member's line as the place, or its instance where it has no such line; a note for each of the others. */
+/**
+ * Returns the source positions for a message about several nodes. The first node's line is the main position, and each
+ * other node gets a note.
+ */
 export function inTurn(
   members: readonly Member[],
   describe: (member: Member) => string,
@@ -57,7 +60,9 @@ function names({ name, members }: FailoverInstance): Diagnostic | undefined {
   });
 }
 
-/** Measured with 2.2.7: `wrong version. Received 3 and expect 2`, and both hold the addresses. */
+/**
+ * Reports nodes with different VRRP versions. Keepalived 2.2.7 then logs `wrong version`, and both nodes hold the VIPs.
+ */
 function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
   return report(clusterFindings.versionsDiffer, {
@@ -73,7 +78,10 @@ function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
   });
 }
 
-/** The effective authentication: both words are needed, and neither version 3 nor strict mode has any. Eight bytes are used. */
+/**
+ * Returns the authentication that Keepalived actually uses. It requires both auth_type and auth_pass, and is off with
+ * VRRP version 3 or strict mode. Only the first eight bytes of the password count.
+ */
 function authenticationOf(member: Member, configurations: readonly NodeConfiguration[]) {
   const { node, configured } = member;
   const blocks = childrenNamed(configured.directive, 'authentication');
@@ -88,7 +96,10 @@ function authenticationOf(member: Member, configurations: readonly NodeConfigura
   return { node, type: kind, password: bytes.join(' '), at };
 }
 
-/** Measured with 2.2.7: `received a 1 auth, expecting 0!` and `received an invalid passwd!`, and both hold the addresses. */
+/**
+ * Reports nodes with different authentication. Keepalived 2.2.7 then logs `received an invalid passwd!` or a similar
+ * line, and both nodes hold the VIPs.
+ */
 function authentication(
   { name, members }: FailoverInstance,
   configurations: readonly NodeConfiguration[],
@@ -114,7 +125,7 @@ function authentication(
   });
 }
 
-/** A check that one node tracks must be tracked on the others, or they keep the addresses while their service is down. */
+/** Reports checks that only some nodes track. The other nodes would keep the VIPs while their service is down. */
 function tracking({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
     members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
@@ -135,7 +146,10 @@ function tracking({ name, members }: FailoverInstance): Diagnostic[] {
   });
 }
 
-/** Without weights the nodes of the lowest priority never preempt, so that nopreempt makes no difference there. */
+/**
+ * Reports nopreempt that is set or missing only on the nodes with the lowest priority. Without weights, those nodes
+ * never preempt, so the setting has no effect.
+ */
 function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Ranking): Diagnostic | undefined {
   if (members.some(hasWeight)) return undefined;
   const [highest, ...others] = [...members].sort(
@@ -147,7 +161,7 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
   const holds = ({ configured }: Member) => !configured.preempts.value;
   const isLacking = able.every(holds);
   if (!isLacking && able.some(holds)) return undefined;
-  // One that state MASTER clears is written, and makes no difference either.
+  // A nopreempt line that `state MASTER` overrides is still written in the file, so it is not reported as missing.
   const isIdle = (member: Member) =>
     isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : holds(member);
   const idle = members.filter((member) => !able.includes(member) && isIdle(member));
@@ -180,13 +194,13 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
   );
 }
 
-/** What the messages about the order of the nodes know of the weights. */
+/** The information about weights that the messages on node priorities need. */
 interface Ranking {
   readonly priorityOf: HealthyPriority;
   readonly hasWeight: (member: Member) => boolean;
 }
 
-/** Whether something that the instance or its sync group tracks may change its priority. */
+/** True if the instance or its sync group tracks something with a weight, which can change its priority. */
 function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGroup['syncGroups']): boolean {
   const ownGroups = syncGroups.filter((group) => group.node === node).map((group) => group.configured);
   const entriesOf = ({ trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds }: TrackLists) =>
@@ -194,23 +208,28 @@ function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGrou
   return [configured, ...ownGroups].flatMap(entriesOf).some(({ weight }) => weight !== 0);
 }
 
-/** Whether each node has a file of its own, as far as names and texts tell. */
+/** Reports files that appear to be swapped between nodes, or to be given for two nodes. */
 export function checkWhoseFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   return [swapped(configurations), ...copies(configurations).map(sameFile)].flat();
 }
 
-/** A node with the configuration of another one, which is the wrong file for one of them. */
+/**
+ * A node whose configuration is identical to that of another node. One of the two was probably given the wrong file.
+ */
 interface Copy {
   readonly of: NodeConfiguration;
   readonly copy: NodeConfiguration;
 }
 
-/** Nodes that were given the configuration of another one. */
+/** Returns the nodes that were given a copy of another node's configuration. */
 export function copiedNodes(configurations: readonly NodeConfiguration[]): ReadonlySet<string> {
   return new Set(copies(configurations).map(({ copy }) => copy.node));
 }
 
-/** What is said of such a node against the others only follows from its file. */
+/**
+ * Removes the nodes that have a copy of another node's file. Further messages about them would only be consequences of
+ * that mistake.
+ */
 export function withoutCopies(cluster: FailoverCluster): Pick<FailoverCluster, 'configurations' | 'groups'> {
   const left = copiedNodes(cluster.configurations);
   if (left.size === 0) return cluster;
@@ -222,7 +241,10 @@ export function withoutCopies(cluster: FailoverCluster): Pick<FailoverCluster, '
   return { configurations: cluster.configurations.filter(isOwn), groups };
 }
 
-/** Two files may be equal where no node is preferred, but not with an address that only one node has. */
+/**
+ * Finds nodes that were given the same file. Two separate but identical files count only if they contain a source
+ * address, which cannot belong to both nodes.
+ */
 function copies(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
     const of = configurations
@@ -236,7 +258,10 @@ function hasOwnAddress({ instances }: NodeConfiguration): boolean {
   return instances.some(({ sourceAddress }) => sourceAddress.value);
 }
 
-/** The same lines of one file may differ in what @ conditions leave of them. */
+/**
+ * True if two nodes have the same directives. Even one shared file can give different directives, because of @
+ * conditions.
+ */
 function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
   const priorities = ({ instances }: NodeConfiguration) =>
     instances.map(({ priority }) => priority.value).join();
@@ -262,7 +287,7 @@ function sameFile({ of, copy }: Copy): Diagnostic {
   });
 }
 
-/** Nodes whose files tell the names of other nodes: by the names of the files, or by router_id. */
+/** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
 function swapped(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
   const byFile = contradictions(
     configurations,
@@ -295,7 +320,10 @@ function routerIdOf(directives: NodeConfiguration['directives']) {
   return blocks.flatMap((block) => childrenNamed(block, 'router_id')).at(-1);
 }
 
-/** Copies of one text all tell the same name, which proves nothing. */
+/**
+ * Finds configurations that contain the name of a different node. If several files contain the same name, they are
+ * probably copies and are ignored.
+ */
 function contradictions(
   configurations: readonly NodeConfiguration[],
   nameIn: (configuration: NodeConfiguration) => string | undefined,
@@ -313,18 +341,18 @@ function contradictions(
   );
 }
 
-/** `LB1` and `lb1.example.org` are lb1. */
+/** True if two names refer to the same host, ignoring case and domain: `LB1` and `lb1.example.org` both match `lb1`. */
 function isSameHost(one: string, other: string): boolean {
   const [first, second] = [one.toLowerCase(), other.toLowerCase()];
   return first === second || first.startsWith(`${second}.`) || second.startsWith(`${first}.`);
 }
 
-/** Where the nodes' configurations of one instance do not fit together. */
+/** Reports every inconsistency between the nodes' configurations of the same instance. */
 export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
   const { configurations, groups } = withoutCopies(cluster);
   const [first, second] = configurations;
   if (!first || !second) return [];
-  // All files are read as one release.
+  // All nodes are assumed to run the same Keepalived release.
   const { release } = first;
   const active = configurations.filter(({ instances }) => instances.length > 0);
   const priorityOf = findHealthyPriorities(cluster);
@@ -332,7 +360,7 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
   const ofGroups = groups.flatMap(({ name, instances, syncGroups }) => {
     const ranking = { priorityOf, hasWeight: (member: Member) => tracksWithWeight(member, syncGroups) };
     const nodes = new Set(instances.flatMap(({ members }) => members.map(({ node }) => node)));
-    // Nobody expects an instance on the hosts of another cluster.
+    // An instance is not reported as missing on hosts that belong to another cluster.
     const without = active
       .map(({ node }) => node)
       .filter((node) => !nodes.has(node) && [...nodes].some((own) => !areSeparate(own, node)));
@@ -368,7 +396,7 @@ function withoutInstance({ node, file, directives: [first] }: NodeConfiguration)
   });
 }
 
-/** Some nodes have other instances of the group, but not this one. */
+/** Reports an instance that is missing on nodes that have other instances of its sync group. */
 function partOfSyncGroup(group: string, { name, members }: FailoverInstance, nodes: ReadonlySet<string>) {
   const without = [...nodes].filter((node) => !members.some((member) => member.node === node));
   if (without.length === 0) return undefined;
@@ -393,7 +421,7 @@ function routerIds({ name, members }: FailoverInstance) {
   });
 }
 
-/** One message for an instance: which addresses a node lacks that another one has. */
+/** Reports the VIPs that some nodes of an instance list and others do not, in a single message. */
 function differingLists(
   { name, members, addresses, unassignable }: FailoverInstance,
   excluded: boolean,
@@ -403,7 +431,7 @@ function differingLists(
     const listed = entries.filter(({ configured }) => configured.excluded === excluded);
     const without = members.filter(({ node }) => !listed.some((entry) => entry.node === node));
     const [first] = listed;
-    // An excluded one that is advertised elsewhere is reported with the advertised ones.
+    // A VIP that one node excludes and another node advertises is reported only in the message about advertised VIPs.
     const isSaid = excluded && without.some(({ node }) => entries.some((entry) => entry.node === node));
     return first && without.length > 0 && !isSaid ? [{ first: first.configured, without }] : [];
   });
@@ -453,13 +481,16 @@ function prefixes({ addresses }: FailoverInstance): Diagnostic[] {
   });
 }
 
-/** The nodes that have the highest priority while all nodes are healthy. */
+/** Returns the members that have the highest priority while all nodes are healthy. */
 function highest(members: readonly Member[], priorityOf: HealthyPriority): readonly Member[] {
   const top = Math.max(...members.map(priorityOf));
   return members.filter((member) => priorityOf(member) === top);
 }
 
-/** A sentence with the advertised priorities. Empty if they are the priorities that the files show. */
+/**
+ * Returns a sentence that gives the priorities including weights, or an empty string if they equal the configured
+ * priorities.
+ */
 function explainWeights(members: readonly Member[], priorityOf: HealthyPriority): string {
   if (members.every((member) => priorityOf(member) === member.configured.priority.value)) return '';
   const priorities = members.map((member) => `${priorityOf(member)} on ${member.node}`);
@@ -485,7 +516,7 @@ function equalPriorities(
   });
 }
 
-/** What happens to the addresses when one of the nodes starts. */
+/** Describes what happens to the VIPs when Keepalived starts on one of several nodes with equal priority. */
 function displacing(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
@@ -544,7 +575,10 @@ function missing({ name, members }: FailoverInstance, without: readonly string[]
   });
 }
 
-/** The lines of a setting: that of the first member as the place, those of the others as notes. */
+/**
+ * Returns the source positions of a setting on each node. The first node's line is the main position, and the others
+ * become notes.
+ */
 function settings(
   members: readonly Member[],
   keyword: string,

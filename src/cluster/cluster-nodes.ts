@@ -8,7 +8,7 @@ import type { NodeInput } from '../translation.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
-/** The nodes that were given and, when there is only one, the peers that it knows of: at least one. */
+/** Returns the nodes of the cluster. If only one file is given, at least one assumed peer is added. */
 export function clusterNodes(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
@@ -30,7 +30,10 @@ export function clusterNodes(
   return withPeers(given, only);
 }
 
-/** One file: each of its peers is a node. With several of them their order need not be the same in each instance. */
+/**
+ * Adds an assumed node for each unicast peer in the only given file. With several peers, only one instance provides
+ * addresses, because other instances may list the peers in a different order.
+ */
 function withPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
   const all = only.instances.map((instance) => [
     instance.sourceAddress.value,
@@ -41,7 +44,7 @@ function withPeers(given: readonly ClusterNode[], only: NodeConfiguration): Repo
   const sources = only.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
   const known = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
   const [own = [], ...others] = chooseLinks(known, count + 1);
-  // node2, node3 …, leaving out a name that is taken.
+  // The assumed peers are called node2, node3 and so on, skipping the name of the given node.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
   const assumed = names
     .filter((name) => name !== given[0]?.name)
@@ -65,25 +68,31 @@ function onlyOneNode(configuration: NodeConfiguration, assumed: readonly Cluster
   });
 }
 
-/** The peers of a node but itself: some list all nodes on each of them. */
+/**
+ * Returns the unicast peers of an instance without the node's own address. Some configurations list all nodes on every
+ * node.
+ */
 export function otherPeers({ sourceAddress, unicastPeers }: VrrpInstance): VrrpInstance['unicastPeers'] {
   const own = sourceAddress.value && addressKey(sourceAddress.value);
   return unicastPeers.filter(({ address }) => addressKey(address) !== own);
 }
 
-/** The addresses of instances, which no node keeps, by their keys. */
+/** Returns all VIPs of the instances, indexed by address key. */
 export function movingAddresses(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
   const all = instances.flatMap(({ addresses }) => addresses.map(({ first }) => first));
   return new Map(all.map((source) => [addressKey(source.address), source]));
 }
 
-/** Corosync's limit, which pcs keeps: it refuses a ninth address of a node (seen with 0.11.5). */
+/** The maximum number of Corosync links. pcs 0.11.5 rejects a ninth address for a node. */
 export const mostLinks = 8;
 
-/** The addresses of the nodes on one network, in the order of the nodes; undefined where that is not known. */
+/** The address of each node on one network, in node order. An unknown address is undefined. */
 type Link = readonly (IpAddress | undefined)[];
 
-/** The possible links in the order of the instances. If there are too many, each interface gets one before any gets a second. */
+/**
+ * Returns the candidate Corosync links in the order of the instances. If there are too many, every interface gets one
+ * link before any interface gets a second.
+ */
 function rankLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
     .map((instance) => ({
@@ -98,10 +107,10 @@ function rankLinks(instances: readonly FailoverInstance[], nodes: readonly strin
 }
 
 /**
- * The addresses of each node, one for each link. Corosync needs an address of every node on each link. Without a complete link
- * no node has any: the name of a node without one could resolve to another family, which Corosync refuses.
- *
- * @param rows what may become a link, the first choice first
+ * Chooses the Corosync links, and returns each node's address on each link.
+ * A link needs an address for every node. If no link is complete, no node gets an address, because a node name might
+ * resolve to a different address family, which Corosync rejects.
+ * @param rows the candidate links, best first
  */
 function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
   const links: Link[] = [];
@@ -119,8 +128,8 @@ function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
 }
 
 /**
- * The source addresses of an instance's members, which exchange adverts, so that these are of one network; the same position
- * in different files says nothing. Undefined for a node that is not a member.
+ * Returns each node's source address for an instance, or undefined for a node that is not a member. The members
+ * exchange adverts, so these addresses are on the same network.
  */
 function sourcesOf(nodes: readonly string[], { members }: FailoverInstance): Link {
   return nodes.map((name) => {
@@ -129,7 +138,10 @@ function sourcesOf(nodes: readonly string[], { members }: FailoverInstance): Lin
   });
 }
 
-/** The source of a member that does not configure it: the only address that all other members send to, and it does not. */
+/**
+ * Infers the source address of a member that does not configure one. It is the only address that all other members list
+ * as a peer and this member does not.
+ */
 function knownByOthers(member: Member, members: readonly Member[]): IpAddress | undefined {
   const [first, ...others] = members.filter((other) => other !== member).map(peersOf);
   const own = peersOf(member);
@@ -145,19 +157,22 @@ function peersOf({ configured: { unicastPeers } }: Member): Map<string, IpAddres
   return new Map(unicastPeers.map(({ address }) => [addressKey(address), address]));
 }
 
-/** A node that sends the adverts of an instance from an address, as its file says. */
+/** A member of an instance, with the source address from which it is configured to send adverts. */
 interface Claim extends Member {
   readonly instance: string;
   readonly source: IpAddress;
 }
 
-/** An address from which a node cannot send: that of another node, or one that moves. */
+/** A source address that a node cannot use, because it belongs to another node or is a VIP. */
 interface WrongSource {
   readonly claims: readonly [Claim, ...Claim[]];
   readonly isVirtual: boolean;
 }
 
-/** The wrong sources of each instance that has some. Which of two nodes has an address, no file tells. */
+/**
+ * Finds the unusable source addresses of each instance. If two nodes use the same address, the files do not show which
+ * node really has it.
+ */
 export function wrongSources(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
@@ -171,12 +186,12 @@ export function wrongSources(
     const [first, ...others] = [...bySource].flatMap(([key, claims]): WrongSource | [] => {
       const [claim] = claims;
       const needing = claims.filter(({ configured }) => release && needsSource(configured, release));
-      // With priority 255 a node has the address permanently.
+      // A node with priority 255 owns its VIPs permanently, so it may use one as its source address.
       if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== ownerPriority))
         return { claims, isVirtual: true };
       if (claims.length > 1) return { claims, isVirtual: false };
       const owner = owners.get(key);
-      // Each link has its own link-local addresses.
+      // The same link-local address may be used on different links.
       if (owner && owner.node !== claim.node && !isLinkLocal(claim.source))
         return { claims: [claim, owner], isVirtual: false };
       owners.set(key, claim);
@@ -194,19 +209,25 @@ function claimsOf({ name, members }: FailoverInstance): Claim[] {
   });
 }
 
-/** Since 2.1.0 the socket of a unicast instance is bound to its source. */
+/**
+ * True if Keepalived needs the source address to exist on the node. Since 2.1.0, it binds the socket of a unicast
+ * instance to that address.
+ */
 function needsSource({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isAtLeast(release, '2.1.0');
 }
 
-/** Seen with two daemons on one wire (2.2.7). The kernel drops what comes from an address of its own. */
+/**
+ * Describes what happens when nodes share a source address, as observed with Keepalived 2.2.7. The kernel drops packets
+ * that come from one of its own addresses.
+ */
 export function effectOfSharedSource(configured: VrrpInstance, release: Release): string {
   return needsSource(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
-/** One message for an instance, whatever else follows from its addresses. */
+/** Reports all unusable source addresses of an instance in a single message. */
 export function wrongSource(
   [{ claims, isVirtual }, ...others]: readonly [WrongSource, ...WrongSource[]],
   release: Release,

@@ -34,25 +34,25 @@ import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { modelLinks } from './link-model.ts';
 
-/** A block that entries may name. */
+/** A block, such as vrrp_script, to which a track entry can refer. */
 interface Definition {
   readonly name: string;
   readonly directive: BoundDirective;
-  /** It can never be up: Keepalived uses only the name of the block. */
+  /** True for a BFD instance that has no session and therefore can never be up. */
   readonly isNeverUp?: boolean;
-  /** How it stops Keepalived. */
+  /** Set if the script stops Keepalived. `fails` is true if the script then also exits with an error. */
   readonly stop?: { readonly fails: boolean } | undefined;
   readonly idiom?: Idiom | undefined;
 }
 
-/** The blocks that define what one node's entries name, by their names. */
+/** The blocks that a node's track entries can refer to, by kind and name. */
 type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
 
 const byName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
 
-/** The elections that a cluster holds: one for each failover group, in their order. */
+/** Builds the model of the VRRP election for each failover group of the cluster. */
 export function electionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
-  // A check has one name on all nodes, and one agent will run it: the lines that define it belong together.
+  // One resource will run a check on all nodes, so the definitions of all nodes are grouped by the name of the check.
   const script = byName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
@@ -92,7 +92,7 @@ export function electionGroups({ groups, configurations }: FailoverCluster): Ele
   }));
 }
 
-/** What one node's configuration has for the elections. */
+/** The parts of one node's configuration that the elections need. */
 interface ElectingNode {
   readonly node: string;
   readonly release: Release;
@@ -101,7 +101,10 @@ interface ElectingNode {
   readonly stoppedChecks: readonly StoppedCheck[];
 }
 
-/** On one node: each sync group with its members, then the instances in none. */
+/**
+ * Returns a node's contenders in an election: first each sync group with its members, then each instance outside a sync
+ * group.
+ */
 function contendersOf(group: FailoverGroup, electing: ElectingNode): Contender[] {
   const { node, syncGroups, definitions } = electing;
   const own = group.instances.flatMap(({ name, members }) =>
@@ -126,7 +129,10 @@ function contendersOf(group: FailoverGroup, electing: ElectingNode): Contender[]
   return contenders.map((contender) => withStopped(contender, electing.stoppedChecks));
 }
 
-/** Marks the checks whose service notify scripts stop, those of the contender first. */
+/**
+ * Marks the checks whose service is stopped by a notify script. The contender's own notify scripts take precedence over
+ * others.
+ */
 function withStopped(contender: Contender, stoppedChecks: readonly StoppedCheck[]): Contender {
   if (stoppedChecks.length === 0) return contender;
   const { members, syncGroup } = contender;
@@ -137,7 +143,7 @@ function withStopped(contender: Contender, stoppedChecks: readonly StoppedCheck[
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
     const check = found.find(isOwn) ?? found[0];
-    // With reverse the service should not run.
+    // A reversed check expects the service to be stopped, so it is not marked.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < longestMs;
@@ -163,8 +169,8 @@ function memberOf(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = modelLinks(vrrp, release);
-  // An interface that is monitored anyway stays a hard condition, whatever weight an entry gives it; an entry that names the
-  // instance's own is there up to 1.4 only, where both are used.
+  // An interface that Keepalived monitors anyway always causes FAULT, whatever weight a track_interface entry gives it.
+  // An entry for the instance's own interface exists only up to Keepalived 1.4, where both apply.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = entriesOf(vrrp, definitions).filter((entry) => !isWatched(entry));
@@ -190,7 +196,7 @@ function memberOf(
   };
 }
 
-/** The track_* entries of an instance or a sync group, each with what defines it. */
+/** Returns the track_* entries of an instance or sync group, each combined with its definition. */
 function entriesOf(source: TrackLists, definitions: Definitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
@@ -210,7 +216,7 @@ function entriesOf(source: TrackLists, definitions: Definitions): TrackedObject[
         ...(stop
           ? { weight: 0, reverse: false, inPacemaker: stop.fails ? weight : 'success' }
           : { weight, reverse }),
-        // More than the name in the entry is a weight of its own.
+        // If the entry has words after the name, it sets its own weight.
         ...(from.directive.words.length > 1 && { ownWeight: true }),
         ...(defined.some(({ isNeverUp }) => isNeverUp) && { isNeverUp: true }),
         ...(idiom?.kind === 'service' && { asks: idiom.unit }),
@@ -220,17 +226,19 @@ function entriesOf(source: TrackLists, definitions: Definitions): TrackedObject[
   );
 }
 
-/** With more weights on a node all their combinations are too many to try, and one of them surely moves something. */
+/**
+ * With more weighted checks than this on a node, there are too many combinations to try. Each check is then assumed to
+ * be able to cause a failover.
+ */
 const triedWeights = 7;
 
 /** Weights go from -253 to 253. */
 const highestWeight = 253;
 
 /**
- * Weighted checks whose failure never moves the addresses away from a node, whatever else fails there.
- *
- * @param inPacemaker an election with the differences that the translation reports: what moves something there is
- * reported with them
+ * Reports weighted checks that can never cause a failover, whatever else fails on the same node.
+ * @param inPacemaker converts an election to Pacemaker's behaviour. A check that causes a failover under Pacemaker is
+ * not reported here, because another message covers it.
  */
 export function checksThatMoveNothing(
   { nodes }: FailoverCluster,
@@ -239,7 +247,7 @@ export function checksThatMoveNothing(
 ): Diagnostic[] {
   // The priority of a peer without a file is unknown.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // Another message is about checks that move nothing since they fail on all other nodes.
+  // All services are assumed to be running. A separate message covers checks that fail on all backup nodes.
   return elections.flatMap((group) =>
     idleIn(withAllServices(group), () => withAllServices(inPacemaker(group))),
   );
@@ -247,7 +255,8 @@ export function checksThatMoveNothing(
 
 function idleIn(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
   const counted = group.contenders.map(weightsOf);
-  // The number in a file may be anything, and a reverse weight may raise the others.
+  // Tracked files and reversed weights are not analysed: a file can contain any number, and a reversed weight can raise
+  // the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (counted.every((objects) => objects.length === 0)) return [];
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
@@ -263,7 +272,10 @@ function idleIn(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnos
 const isSame = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
-/** Each object once, however many members of a sync group track it; those of an address owner too, which have no effect. */
+/**
+ * Returns each object that a contender tracks with a weight, once. The weights of an address owner are included,
+ * although Keepalived ignores them.
+ */
 function weightsOf(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
     ...member,
@@ -276,7 +288,7 @@ function weightsOf(contender: Contender): TrackedObject[] {
   );
 }
 
-/** Whether the object makes the difference in any combination of failures on the node that has the addresses. */
+/** True if the failure of the object causes a failover, alone or together with other failures on the active node. */
 function moves(group: ElectionGroup, index: number, object: TrackedObject): boolean {
   const contender = group.contenders[index];
   if (!contender) return false;
@@ -327,12 +339,15 @@ function reasonOf({ contenders }: ElectionGroup, index: number, object: TrackedO
     : `with weight ${object.weight}, no other node gets a higher priority`;
 }
 
-/** The weights with which the failure would move the addresses, of the same sign if there are any; empty where none would. */
+/**
+ * Describes the weights with which the failure would cause a failover, preferring the sign of the current weight.
+ * Returns an empty string if no weight would.
+ */
 function enoughWeight(group: ElectionGroup, index: number, object: TrackedObject): string {
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
-    // The definition gives the weight to all nodes that track the object.
+    // A weight in the definition applies to all nodes that track the object.
     const changed = withTracked(group, (tracked) =>
       tracked.map((candidate) => (isSame(candidate, object) ? { ...candidate, weight } : candidate)),
     );

@@ -5,33 +5,33 @@ import type {
   VrrpInstance,
 } from '../keepalived/node-configuration.ts';
 
-/** The configurations of all nodes, joined into what fails over together. */
+/** The configurations of all nodes, joined into groups that fail over together. */
 export interface FailoverCluster {
-  /** Given nodes first, then peers that only a configuration knows. */
+  /** The given nodes, followed by assumed peers for which no file was given. */
   readonly nodes: readonly ClusterNode[];
   readonly configurations: readonly NodeConfiguration[];
-  /** What moves as one: an instance by itself, or all instances of a sync group. */
+  /** The units of failover. Each one is a single instance, or all instances of a sync group. */
   readonly groups: readonly FailoverGroup[];
 }
 
 export interface ClusterNode {
   readonly name: string;
-  /** False: the name is an assumption that the operator must confirm. */
+  /** False if the node name is an assumption that the administrator must confirm. */
   readonly named: boolean;
-  /** Sources of its adverts, or its address among another node's peers. */
+  /** The node's own addresses, taken from its advert source or from the unicast peers of other nodes. */
   readonly addresses: readonly string[];
-  /** Name of its configuration file; absent for a peer that no given file describes. */
+  /** The name of the node's configuration file. Absent for an assumed peer. */
   readonly file?: string;
 }
 
 export interface FailoverGroup {
-  /** The sync group's name, else the instance's. */
+  /** The name of the sync group, or of the instance if it is in no sync group. */
   readonly name: string;
   readonly syncGroups: readonly MemberOf<SyncGroup>[];
   readonly instances: readonly FailoverInstance[];
 }
 
-/** Something that several nodes configure, as one of them does. */
+/** One node's version of something that several nodes configure. */
 export interface MemberOf<T> {
   readonly node: string;
   readonly configured: T;
@@ -39,28 +39,28 @@ export interface MemberOf<T> {
 
 export type Member = MemberOf<VrrpInstance>;
 
-/** The instances of all nodes that elect one master among themselves. */
+/** A VRRP instance across all nodes. Its members elect one master among themselves. */
 export interface FailoverInstance {
   readonly name: string;
   readonly virtualRouterId: number;
   readonly members: readonly Member[];
   readonly addresses: readonly FailoverAddress[];
-  /** Entries such as 0.0.0.0, which are in the adverts but never on an interface. They are no VIPs. */
+  /** Entries such as 0.0.0.0, which appear in adverts but are never assigned to an interface. They are not VIPs. */
   readonly unassignable: readonly FailoverAddress[];
 }
 
-/** One address with the entries of all nodes that have it. */
+/** One VIP, with its entry in the configuration of each node that lists it. */
 export interface FailoverAddress {
   readonly first: VirtualAddress;
   readonly entries: readonly MemberOf<VirtualAddress>[];
 }
 
-/** All instances of a group, as each node has them. */
+/** Returns every node's version of every instance in a group, with the node names. */
 export function membersOf({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
   return instances.flatMap(({ members }) => members);
 }
 
-/** The same without the nodes' names. */
+/** Returns every node's version of every instance in a group, without the node names. */
 export function configuredIn(group: Pick<FailoverGroup, 'instances'>): VrrpInstance[] {
   return membersOf(group).map(({ configured }) => configured);
 }

@@ -1,6 +1,6 @@
 import { findings } from '../../grammar/source/diagnostic.ts';
 
-/** What can be said only with the configurations of several nodes side by side. */
+/** The messages that result from comparing the configurations of several nodes. */
 export const clusterFindings = findings({
   nothingToMove: `KP201 error: there is no vrrp_instance
     kp2pcm migrates virtual IP addresses (VIPs) from VRRP to Pacemaker. This configuration has no vrrp_instance that Keepalived runs, so there is nothing to migrate. A pure LVS director, for example, can keep using Keepalived.`,

@@ -5,7 +5,10 @@ import type { FailoverCluster, Member } from './failover-cluster.ts';
 /** Returns the priority that a member advertises while all its checks succeed. */
 export type HealthyPriority = (member: Member) => number;
 
-/** Nodes rank by their priority plus the weights that count on a healthy node, not by the `priority` line alone. */
+/**
+ * Computes each member's priority while all checks succeed, which is its `priority` line plus the weights that apply
+ * then.
+ */
 export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority {
   const entries = electionGroups(cluster).flatMap((group) =>
     group.contenders.flatMap((contender) =>

@@ -5,9 +5,8 @@ import { addressKey, type IpAddress, isLinkLocal } from '../keepalived/words/ip-
 type Host = Pick<NodeConfiguration, 'instances'>;
 
 /**
- * Finds the hosts that belong together. Hosts that share a VIP are one group. A host that shares none, for example because
- * of a typing error, joins the group with which it would exchange adverts, if there is only one such group.
- *
+ * Groups hosts into probable clusters. Hosts that share a VIP form one group. A host that shares no VIP, perhaps
+ * because of a typo, joins the group with which it would exchange adverts, provided there is only one such group.
  * @returns the groups in the order of their first hosts, without hosts that have no vrrp_instance
  */
 export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
@@ -16,7 +15,7 @@ export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
   for (const sharing of indexHosts(active, listVipKeys).values()) sets.merge(sharing);
   const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
   for (const electing of indexHosts(active, listElectionKeys).values()) {
-    // Two established groups stay apart: many unrelated clusters use the same virtual_router_id.
+    // Two groups that each share VIPs are never merged, because many unrelated clusters use the same virtual_router_id.
     const established = new Set(
       electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
     );
@@ -28,8 +27,8 @@ export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
 }
 
 /**
- * Returns a function that tells whether two nodes are in different clusters. That is certain only if each of them has a
- * partner of its own. A node without a partner may be a member with a wrong VIP.
+ * Returns a function that tests whether two nodes are in different clusters. That is certain only if each node has a
+ * partner of its own, because a node without a partner may simply have a mistyped VIP.
  */
 export function createSeparationTest(
   configurations: readonly NodeConfiguration[],
@@ -39,7 +38,10 @@ export function createSeparationTest(
   return (one, other) => groupOf.has(one) && groupOf.has(other) && groupOf.get(one) !== groupOf.get(other);
 }
 
-/** Returns the VIPs of an instance that identify a cluster. Every network has its own link-local and loopback addresses. */
+/**
+ * Returns the VIPs of an instance that can identify a cluster. Link-local and loopback addresses are left out, because
+ * every network can use them.
+ */
 export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
   const isLoopback = ({ family, value }: IpAddress): boolean => family === 'ipv4' && value >> 24n === 127n;
   return addresses
@@ -47,7 +49,7 @@ export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
     .filter((address) => address.value !== 0n && !isLinkLocal(address) && !isLoopback(address));
 }
 
-/** Returns a text that is equal on all members of a unicast instance, or undefined if the members are not all known. */
+/** Returns a key that is equal on all members of a unicast instance, or undefined if not all members are known. */
 export function identifyUnicastMembers({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
   if (!sourceAddress.value || unicastPeers.length === 0) return undefined;
   const members = [sourceAddress.value, ...unicastPeers.map(({ address }) => address)];
@@ -58,7 +60,9 @@ function listVipKeys(instance: VrrpInstance): string[] {
   return listIdentifyingVips(instance).map(addressKey);
 }
 
-/** Instances with an equal key probably take part in the same election. */
+/**
+ * Returns the keys by which instances are matched. Instances with an equal key probably take part in the same election.
+ */
 function listElectionKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const members = identifyUnicastMembers(instance);
@@ -82,7 +86,7 @@ function indexHosts<T extends Host>(
   return new Map([...grouped].map(([key, found]) => [key, found.map(({ host }) => host)]));
 }
 
-/** Union-find. An item that was never merged is a set of its own. */
+/** A union-find structure. An item that was never merged forms a set of its own. */
 class DisjointSets<T> {
   private readonly parents = new Map<T, T>();
 

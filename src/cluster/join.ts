@@ -18,7 +18,7 @@ import { clusterFindings } from './findings.ts';
 import { createSeparationTest } from './host-groups.ts';
 import { checkAdverts } from './unicast-peers.ts';
 
-/** Joins the nodes' configurations into failover groups, and says where the nodes disagree. */
+/** Joins the nodes' configurations into failover groups, and reports where the nodes disagree. */
 export function join(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
@@ -53,14 +53,17 @@ export function join(
   return { value, diagnostics };
 }
 
-/** Puts the instances of a sync group together; an instance in none is a group by itself. In order of first appearance. */
+/**
+ * Groups the instances by sync group, in order of first appearance. An instance without a sync group forms a group of
+ * its own.
+ */
 function tieTogether(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
 ): Reported<FailoverGroup[]> {
   const diagnostics: Diagnostic[] = [];
   const groups: FailoverGroup[] = [];
-  /** Of each instance that is in a group, the place of the group. */
+  /** Maps each instance that is in a sync group to the index of its group. */
   const owners = new Map<FailoverInstance, number>();
   for (const { node, syncGroups } of configurations) {
     const own = instances.flatMap((instance, place) =>
@@ -107,21 +110,22 @@ function tieTogether(
 type Members = MemberOf<VrrpInstance>[];
 
 /**
- * Finds the instances of different nodes that elect one master among themselves: same family and virtual_router_id on the
- * same segment. The segment is judged by interface, name and addresses, in this order, since names of interfaces may
- * differ between hosts. Instances that share an address belong together even with different identifiers: that is an error
- * in the source, which is reported, and Pacemaker cannot hold one address twice.
+ * Matches the instances of different nodes that take part in the same election: they have the same address family and
+ * virtual_router_id on the same network segment. Interface names may differ between hosts, so the segment is inferred
+ * from the interface, the instance name and the VIPs.
+ * Instances that share a VIP are matched even if their virtual_router_ids differ, because Pacemaker cannot run one VIP
+ * twice. That mistake is reported separately.
  */
 function joinInstances(configurations: readonly NodeConfiguration[]): FailoverInstance[] {
   const areSeparate = createSeparationTest(configurations);
   const drafts = new Set<Members>();
   const index = new Map<string, Set<Members>>();
   for (const [place, { node, instances }] of configurations.entries()) {
-    // Unrelated clusters often use the same virtual_router_id.
+    // Nodes of different clusters are never matched, because unrelated clusters often use the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = lookUpKeys(instance);
-      // Instances of one node are never partners, and there is nothing else to find for the first one.
+      // The first node has no earlier nodes to match, and instances of the same node are never partners.
       const draft = (place === 0 ? undefined : findDraft(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
@@ -139,7 +143,7 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
   });
 }
 
-/** Keys under which a partner may be found, the surest first. */
+/** Returns the keys under which the same instance may be found on another node, the most reliable key first. */
 function lookUpKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const addresses = instance.addresses
@@ -164,13 +168,14 @@ function findDraft(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // A bare identifier on several segments says nothing about which of them is meant.
+    // If several instances match by virtual_router_id or interface alone, the match is ambiguous, and the next key is
+    // tried.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
 }
 
-/** If nodes have different names for the instance, the most common one; among equals the first in alphabetical order. */
+/** Returns the name that most nodes use for an instance. A tie is broken alphabetically. */
 function commonName(members: Members): string {
   const named = [...groupedBy(members, ({ configured }) => configured.name)];
   const [[name] = ['']] = named.sort(
@@ -180,8 +185,9 @@ function commonName(members: Members): string {
 }
 
 /**
- * The addresses of all members in order of first appearance. One that a node lists twice is there once; on another interface
- * it is one more, which other nodes may call differently: their second is the same as this node's second.
+ * Joins the VIPs of all members, in order of first appearance. A VIP that a node lists twice on one interface counts
+ * once. The same VIP on a second interface counts separately, and is matched across nodes by position, because
+ * interface names may differ.
  */
 function joinAddresses(members: Members): FailoverAddress[] {
   const keys = new Map<MemberOf<VirtualAddress>, string>();

@@ -4,10 +4,10 @@ import type { VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 
 /**
- * Which interfaces of an instance Keepalived tracks without track_interface, and which ones it only uses.
- *
- * This follows vrrp_complete_instance in Keepalived's vrrp.c step by step. The mapping has its own answer (`dependedLinks`), and
- * the two must stay separate: `verify` can only find a mistake of the mapping that the model does not share.
+ * Determines which interfaces of an instance Keepalived tracks implicitly, and which ones it uses without tracking
+ * them.
+ * This function follows vrrp_complete_instance in Keepalived's vrrp.c step by step. It deliberately shares no code with
+ * src/mapping, so that `verify` can detect mistakes there.
  */
 export function modelLinks(
   instance: VrrpInstance,

@@ -6,7 +6,7 @@ import { addressKey, isLinkLocal } from '../keepalived/words/ip-address.ts';
 import { otherPeers } from './cluster-nodes.ts';
 import { clusterFindings } from './findings.ts';
 
-/** A line that gives an address to the node of its file. */
+/** An address that a configuration uses as the node's own, either as source address or as VIP. */
 interface OwnAddress {
   readonly key: string;
   readonly role: 'the source address' | 'a VIP';
@@ -15,10 +15,9 @@ interface OwnAddress {
 }
 
 /**
- * Reports unicast peers that the same file uses as an address of the node itself.
- *
- * @param reported instances whose source address is the subject of another message
- * @param fixed the keys of addresses that a node has permanently, even if they are VIPs too
+ * Reports unicast peers that the same file also uses as an address of the node itself.
+ * @param reported instances whose source address another message already covers
+ * @param fixed the keys of VIPs that a node owns permanently
  */
 export function findOwnPeers(
   { instances }: NodeConfiguration,
@@ -34,14 +33,15 @@ export function findOwnPeers(
     const peers = otherPeers(instance);
     const found = peers.flatMap((peer) => {
       const [own] = ownAddresses.get(addressKey(peer.address)) ?? [];
-      // Each link has its own link-local addresses.
+      // The same link-local address may be used on different links.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
-    // Some files list every node, their own included. That is harmless if a real peer remains and no source contradicts it.
+    // Some files list every node as a peer, including their own. That is harmless if a real peer remains and the
+    // instance sets no source address.
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Two instances with swapped addresses contradict each other. The message is about the later one.
+  // Two instances with swapped addresses conflict with each other. Only the later one is reported.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
     const counterpart = byInstance.get(other);

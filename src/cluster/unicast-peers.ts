@@ -14,7 +14,7 @@ import {
 import { clusterFindings } from './findings.ts';
 import { findOwnPeers } from './own-peers.ts';
 
-/** Whether the adverts of each node can leave it, and reach all others. */
+/** Reports nodes that cannot send adverts, or whose adverts do not reach all other nodes. */
 export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   const { configurations, groups } = withoutCopies(cluster);
   const [first] = configurations;
@@ -36,7 +36,10 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   ];
 }
 
-/** Unicast and multicast nodes receive no adverts of each other, nor do nodes that are not listed as peers. */
+/**
+ * Reports nodes that miss adverts, because the nodes mix unicast and multicast or because a node is not listed as a
+ * peer.
+ */
 function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
   const isUnicast = ({ configured }: Member) => configured.unicastPeers.length > 0;
   const unicast = members.filter(isUnicast);
@@ -56,7 +59,7 @@ function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
   });
 }
 
-/** One message for all nodes that an instance's lists of peers lack. */
+/** Reports all nodes that are missing from the unicast_peer lists of an instance, in a single message. */
 function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
   const gaps = members.flatMap((sender) => {
     const { configured, node } = sender;
@@ -91,7 +94,10 @@ function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
   });
 }
 
-/** Without their own addresses the files tell less, but each node has to be in the list of another one. */
+/**
+ * Reports peer lists that together contain fewer addresses than there are nodes. This test works even if the files have
+ * no source addresses.
+ */
 function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
   const known = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
     ...unicastPeers.map(({ address }) => address),
@@ -116,7 +122,10 @@ const noAdverts =
   'A node that is not listed receives no adverts and can become a second master (split brain).';
 const listAll = 'list the addresses of all other nodes in unicast_peer on every node';
 
-/** Peers that none of the given files has as a source; reported only if the source of every node is known. */
+/**
+ * Reports unicast peers that are not the source address of any given node. The test runs only if all source addresses
+ * are known.
+ */
 function unknownPeers(
   configurations: readonly NodeConfiguration[],
   unsure: ReadonlySet<VrrpInstance>,

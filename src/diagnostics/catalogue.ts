@@ -71,7 +71,7 @@ const stages = [
   useFindings,
 ];
 
-/** Every kind of finding that kp2pcm can report, by code. */
+/** Every message that kp2pcm can report, sorted by code. */
 export const catalogue: readonly Finding[] = stages
   .flatMap((findings) => Object.values<Finding>(findings))
   .sort((a, b) => compareText(a.code, b.code));

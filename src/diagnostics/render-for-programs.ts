@@ -9,12 +9,15 @@ import { visibleJson, visibleText } from '../shell/quote-text.ts';
 
 const commandOf: Record<Severity, string> = { error: 'error', warning: 'warning', note: 'notice' };
 
-/** So many annotations of a kind GitHub shows for each step. Of the others only the message is seen, in the step's log. */
+/**
+ * GitHub shows at most this many annotations of each severity per step. For further ones, only the message text appears
+ * in the log.
+ */
 const shownOfKind = 10;
 
 /**
- * One GitHub workflow command per diagnostic, which becomes an annotation of the pull request's file.
- * `pathOf` turns a source's name into its path in the repository.
+ * Renders each diagnostic as a GitHub workflow command, which GitHub shows as an annotation in the pull request.
+ * @param pathOf converts the name of a source file to its path in the repository
  */
 export function renderGithub(
   diagnostics: readonly Diagnostic[],
@@ -45,7 +48,10 @@ export function renderGithub(
   return commands.join('');
 }
 
-/** A line feed would end the command, and the rest of the text could then start another one. */
+/**
+ * Escapes the message of a GitHub workflow command. An unescaped line feed would end the command and let the remaining
+ * text start another one.
+ */
 function escapeData(text: string): string {
   return visibleText(text.replaceAll('\r', '')).replaceAll('%', '%25').replaceAll('\n', '%0A');
 }
@@ -54,10 +60,13 @@ function escapeProperty(text: string): string {
   return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
-/** The version of the JSON shape. Fields may be added under one number; a change of meaning takes the next. */
+/**
+ * The version of the JSON format for diagnostics. New fields keep the version number, but a changed meaning needs a new
+ * one.
+ */
 export const diagnosticsFormat = 'kp2pcm.diagnostics/1';
 
-/** All diagnostics, in the order given, as one JSON document with a final newline. Nothing is merged or left out. */
+/** Renders all diagnostics as one JSON document, in the given order. No diagnostic is merged or left out. */
 export function renderJson(diagnostics: readonly Diagnostic[]): string {
   const counts = countSeverities(diagnostics);
   return visibleJson({ format: diagnosticsFormat, counts, diagnostics: diagnostics.map(plainDiagnostic) });
@@ -69,7 +78,7 @@ export function countSeverities(diagnostics: readonly Diagnostic[]): Record<Seve
   return counts;
 }
 
-/** A diagnostic in JSON: its fields in a fixed order, without empty ones. */
+/** Returns a diagnostic for JSON output, with its fields in a fixed order and without undefined fields. */
 export function plainDiagnostic(diagnostic: Diagnostic): Diagnostic {
   const { code, severity, summary, detail, at, notes, help, suggestion } = diagnostic;
   return {
@@ -86,15 +95,18 @@ export function plainDiagnostic(diagnostic: Diagnostic): Diagnostic {
 
 export interface SarifOptions {
   readonly version: string;
-  /** Every known finding; those that occur become the run's rules. */
+  /** The catalogue of all messages. Those that occur in the diagnostics become SARIF rules. */
   readonly findings: readonly Finding[];
-  /** Turns a source's name into its path in the repository. */
+  /** Converts the name of a source file to its path in the repository. */
   readonly pathOf?: (file: string) => string;
-  /** Where a message about no line is shown: GitHub refuses a result without a place. */
+  /**
+   * The file to which messages without a source position are attached, because GitHub rejects results without a
+   * location.
+   */
   readonly mainFile?: string | undefined;
 }
 
-/** The diagnostics as a SARIF 2.1.0 log, which code scanning services read; with a final newline. */
+/** Renders the diagnostics as a SARIF 2.1.0 log for code scanning services. */
 export function renderSarif(
   diagnostics: readonly Diagnostic[],
   { version, findings, pathOf = (file) => file, mainFile }: SarifOptions,
@@ -147,7 +159,7 @@ function resultOf(
     level: severity,
     message: { text },
     locations: place ? [locationOf(place)] : [],
-    // JSON leaves out what is undefined.
+    // JSON.stringify omits fields that are undefined.
     relatedLocations: related.length > 0 ? related : undefined,
     fixes: suggestion && [
       {
@@ -166,8 +178,8 @@ function resultOf(
 }
 
 /**
- * A path as a URI reference: everything but the slashes is escaped where URIs need it. A lone surrogate has no UTF-8 form, and
- * encodeURIComponent throws on it.
+ * Converts a path to a URI reference by escaping each segment. Lone surrogates are replaced first, because
+ * encodeURIComponent throws on them.
  */
 function uriOf(path: string): string {
   const whole = path.replace(/\p{Surrogate}/gu, '\ufffd');

@@ -27,7 +27,7 @@ const wide: readonly (readonly [number, number])[] = [
   [0x20000, 0x3fffd],
 ];
 
-/** The columns that `text` takes in a terminal with a fixed-width font. Combining marks take none. */
+/** Returns the number of terminal columns that the text occupies. Combining marks have no width. */
 export function displayWidth(text: string): number {
   return [...text].reduce((columns, character) => columns + characterWidth(character), 0);
 }
@@ -39,22 +39,22 @@ function characterWidth(character: string): number {
   return wide.some(([first, last]) => code >= first && code <= last) ? 2 : 1;
 }
 
-/** Tabs are shown as spaces up to the next tab stop, so that the underline is below the word. */
+/** Tabs are expanded to spaces at this interval, so that the underline lines up with the source text. */
 const tabStop = 4;
-/** Columns of source text that a frame shows at most; a longer line is cut around the place. */
+/** The maximum width of a quoted source line. A longer line is shortened around the marked position. */
 const frameColumns = 100;
-/** Lines above the place: enough to see its block. */
+/** The number of source lines shown above the marked line, which is usually enough to identify its block. */
 const linesAbove = 2;
 
 interface FrameLine {
-  /** The number; nothing for the line with the underline. The caller sets the width of the column. */
+  /** The line number, or an empty string for the row with the underline. The caller pads it to a common width. */
   readonly gutter: string;
   readonly text: string;
 }
 
 /**
- * The lines of a source around a place, and the underline below the place itself.
- * Empty when the source has no such line.
+ * Returns the source lines up to a position, followed by a row that underlines the position. The result is empty if the
+ * source has no such line.
  */
 export function codeFrame(lines: readonly string[], at: Span, context = linesAbove): readonly FrameLine[] {
   const target = lines[at.line - 1];
@@ -69,13 +69,16 @@ export function codeFrame(lines: readonly string[], at: Span, context = linesAbo
   return [...frame, { gutter: `${at.line}`, text }, { gutter: '', text: underline }];
 }
 
-/** A place without a length means the word that starts there: a plan contains only the start of a directive. */
+/**
+ * For a span of length zero, returns the column at which the word starting there ends. Plans record only where a
+ * directive starts.
+ */
 function endOfWord(line: string, { column, endColumn }: Span): number {
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }
 
-/** One source line as a terminal shows it: tabs as spaces, hidden characters escaped. */
+/** Prepares a source line for the terminal: tabs become spaces, and invisible characters are escaped. */
 function draw(line: string): string {
   let drawn = '';
   let columns = 0;
@@ -92,7 +95,7 @@ function markedLine(line: string, column: number, endColumn: number): [text: str
   const whole = draw(line);
   const start = displayWidth(before);
   const end = Math.max(displayWidth(draw(line.slice(0, Math.max(column, endColumn - 1)))), start + 1);
-  // The place remains visible with a third of the line before it; omitted text is marked.
+  // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
   const skip = end <= frameColumns ? 0 : Math.max(0, start - Math.floor(frameColumns / 3));
   const text = (skip > 0 ? '…' : '') + cutAfter(cutBefore(whole, skip), frameColumns);
   const shift = skip > 0 ? 1 - skip : 0;
@@ -148,7 +151,7 @@ export const terminalColours = paintedBy((text, code) => `\x1b[${code}m${text}\x
 
 const mostPlaces = 10;
 
-/** For people: what is said in the same words of several places is one message, with a list of the others. */
+/** Merges messages that have the same text at several positions into one message that lists the other positions. */
 function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...groupedBy(diagnostics, wordsOf).values()].map(([first, ...others]) => {
     if (others.length === 0) return first;
@@ -161,7 +164,7 @@ function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   });
 }
 
-/** Each error has to be corrected: they stay as they are. */
+/** Returns the key by which equal messages are merged. Errors are never merged, because each one must be fixed. */
 function wordsOf(diagnostic: Diagnostic): unknown {
   const { at, severity, suggestion, notes, ...words } = diagnostic;
   return severity === 'error' || !at || notes.length > 0
@@ -170,17 +173,20 @@ function wordsOf(diagnostic: Diagnostic): unknown {
 }
 
 export interface HumanOptions {
-  /** The texts that frames are cut from. */
+  /** The source files from which messages quote lines. */
   readonly sources?: readonly ShownSource[];
   readonly colours?: Colours;
 }
 
 /**
- * How many findings of one code are shown in full; the others follow in one line each, since a file often repeats the same
- * mistake in every block. The other formats contain everything.
+ * How many messages with the same code are shown in full. Further ones get one line each, because a file often repeats
+ * a mistake in every block. The other output formats always contain every message.
  */
 const shownInFull: Record<Severity, number> = { error: 10, warning: 3, note: 2 };
-/** How many more of one code get a line each. All errors do: each must be corrected. */
+/**
+ * How many further messages with the same code get one line each. All errors are listed, because each one must be
+ * fixed.
+ */
 const listed: Record<Severity, number> = { error: Number.POSITIVE_INFINITY, warning: 10, note: 5 };
 
 const margin = '   ';
@@ -190,7 +196,7 @@ interface Drawing {
   readonly colours: Colours;
 }
 
-/** The diagnostics, in the order given, as a person reads them in a terminal or a log; empty when there are none. */
+/** Renders the diagnostics for a terminal or a log, in the given order. Returns an empty string if there are none. */
 export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = {}): string {
   if (all.length === 0) return '';
   const diagnostics = oncePerMistake(all);
@@ -241,7 +247,10 @@ function renderPlace(at: Span, { sources, colours }: Drawing, context?: number):
   return [`${margin}${placeName(at)}`, ...drawn];
 }
 
-/** The line as it should read, when it is one line; otherwise only the text. */
+/**
+ * Renders a suggested correction as the whole corrected line. If the correction spans several lines, only the
+ * replacement text is shown.
+ */
 function renderSuggestion(suggestion: { at: Span; text: string }, { sources, colours }: Drawing): string[] {
   const { at, text } = suggestion;
   const line = sources.get(at.file)?.[at.line - 1];
@@ -249,7 +258,7 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
     return paragraph(text.trimEnd(), 'write: ');
   }
   const better = line.slice(0, at.column - 1) + text + line.slice(at.endColumn - 1);
-  // Without the sign that is to go, nothing may be left to show.
+  // If the correction deletes the only text in the line, there is nothing to show.
   if (better.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
   const drawn = codeFrame([better], { file: at.file, ...end })[0]?.text ?? better;
@@ -257,7 +266,7 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
   return [`${margin}write:`, `${gutter} ${colours.added(drawn)}`];
 }
 
-/** Text under the margin; lines of its own stay lines of their own. */
+/** Indents a text below the first line of a message, and keeps its line breaks. */
 function paragraph(text: string, label = ''): string[] {
   const [first = '', ...others] = visibleText(text).replaceAll('\t', '  ').split('\n');
   const indent = margin + ' '.repeat(label.length);
@@ -276,7 +285,7 @@ function renderRest(rest: readonly Diagnostic[], { colours }: Drawing): string |
   return [headLine(first, `${rest.length} more of this kind`, colours), ...lines].join('\n');
 }
 
-/** The last line: the number of messages, and how to get an explanation. */
+/** Renders the last line of the output, which counts the messages and shows how to get an explanation. */
 function renderTally(diagnostics: readonly Diagnostic[]): string {
   const [code, ...others] = new Set(diagnostics.map((diagnostic) => diagnostic.code));
   const counts = Object.entries(countSeverities(diagnostics)).filter(([, count]) => count > 0);

@@ -10,10 +10,11 @@ import { type GivenPage, translateFiles, useTranslation } from './translated.ts'
 export function App({ given }: { readonly given: GivenPage }) {
   const [files, setFiles] = useState(given.files);
   const [options, setOptions] = useState(given.options);
-  // The first translation takes longest: it is over before somebody has pasted a text.
+  // The first translation is the slowest, so the example is translated in the background before the user pastes
+  // anything.
   useEffect(() => void setTimeout(() => translateFiles(example, {})), []);
   const now = useTranslation(files, options);
-  // While an error stands in the way, the last cluster without one stays in sight.
+  // While the files have an error, the page keeps showing the last cluster that translated successfully.
   const last = useRef(now.subject);
   last.current = now.subject ?? (now.files.length > 0 ? last.current : undefined);
   const subject = last.current;

@@ -9,11 +9,14 @@ import {
 } from '../index.ts';
 import type { PageOptions } from './file-set.ts';
 
-/** The beginning of the dates that the format knows: the same files give the same bytes. */
+/** The earliest date that the ZIP format supports. A fixed date makes the archive reproducible. */
 const firstDate = new Date(1980, 0, 1);
 const unix = 3;
 
-/** Saves what `kp2pcm -o migration WORDS…` writes as an archive, with scripts that can be run. */
+/**
+ * Downloads a ZIP archive with the files that `kp2pcm -o migration WORDS…` would write. The scripts in it are
+ * executable.
+ */
 export function download(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };

@@ -3,12 +3,12 @@ import { useId } from 'preact/hooks';
 interface Props {
   readonly title: string;
   readonly names: readonly string[];
-  /** Index of the name. */
+  /** The index of the selected name. */
   readonly chosen: number;
   readonly onChoose: (index: number) => void;
 }
 
-/** One of some things to see, as tabs. */
+/** A group of radio buttons that is styled as tabs. */
 export function Choice({ title, names, chosen, onChoose }: Props) {
   const group = useId();
   return (

@@ -13,24 +13,24 @@ import {
   type VerificationSubject,
 } from '../index.ts';
 
-/** More addresses of a group are only counted. */
+/** The number of VIPs listed per group. Further VIPs are only counted. */
 const shownAddresses = 4;
-/** More groups make the picture too long, and slow. */
+/** The maximum number of groups in the picture. More would make it too long and too slow. */
 const drawnGroups = 30;
-/** Below more groups than these the buttons would be out of sight, so they move to the head of their node. */
+/** With more groups than this, the buttons move to the top of each node, so that they stay visible. */
 const groupsAboveButtons = 3;
 
 interface ClusterPictureProps {
   readonly plan: Plan;
   readonly step: SimulatedStep;
-  /** What can happen to the nodes; a picture without it only shows. */
+  /** The failures that the user can trigger. Without them, the picture has no buttons. */
   readonly changes?: readonly Change[];
   readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
-  /** Addresses to point out, and what is said of them. */
+  /** The VIPs to highlight, and the label that they get. */
   readonly marked?: { readonly addresses: ReadonlySet<string>; readonly as: 'new' | 'removed' } | undefined;
 }
 
-/** The nodes side by side, each with its checks and links, and with the groups of addresses that it has or could have. */
+/** Draws the nodes side by side, each with its resource groups and with buttons for its checks and links. */
 export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: ClusterPictureProps) {
   const drawn = plan.instances.slice(0, drawnGroups);
   const isTall = drawn.length > groupsAboveButtons;
@@ -46,7 +46,7 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
             ))}
           </div>
         );
-        // All nodes share their rows: one for the head, one for each group, and one for the foot.
+        // All nodes share the same grid rows: a header, one row per group, and a footer.
         return (
           <li key={name} class={isOff ? 'node off' : 'node'} style={{ gridRow: `span ${drawn.length + 2}` }}>
             <div class="node-head">
@@ -87,7 +87,7 @@ function Switch({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
   );
 }
 
-/** What a button lets happen on its node. */
+/** Returns the label of the button that triggers an event. */
 function inWords(event: ClusterEvent): string {
   if (event.kind === 'writes') return `Write ${event.value} to ${event.object.name}`;
   if (!('object' in event)) return event.kind === 'returns' ? 'Switch on' : 'Switch off';
@@ -103,7 +103,7 @@ type SlotProps = Pick<ClusterPictureProps, 'plan' | 'step' | 'marked'> & {
   readonly node: string;
 };
 
-/** A group on a node: filled where it runs. */
+/** Draws one group on one node. The box is filled if the group runs on that node. */
 function Slot({ plan, instance, node, step, marked }: SlotProps) {
   const followed = plan.followed?.find(({ group }) => group === instance.group);
   if (followed)
@@ -180,18 +180,21 @@ function Services({ title, ids }: { readonly title: string; readonly ids: readon
 
 interface ClusterViewProps {
   readonly subject: VerificationSubject;
-  /** The text has an error since. */
+  /** True if the files now have an error, so that the view shows an earlier translation. */
   readonly isOld: boolean;
-  /** Nodes whose configuration is not there: it is assumed. */
+  /** The names of assumed peers, for which no file was given. */
   readonly missing: readonly string[];
 }
 
-/** The cluster, in which nodes, checks and links can fail, and what Keepalived and Pacemaker then do. */
+/**
+ * An interactive picture of the cluster. The user can fail nodes, checks and links, and sees how Keepalived and
+ * Pacemaker react.
+ */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
   const changes = useMemo(() => oneForEach(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
-    // What can no longer happen after a change of the text is left out.
+    // After the user edits a file, events that are no longer possible are dropped.
     const known = new Set(
       changes.flatMap(({ breaks, heals }) => [breaks, heals]).map((event) => JSON.stringify(event)),
     );
@@ -242,7 +245,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   );
 }
 
-/** A tracked file may contain many numbers: one of them is enough to try it. */
+/** Keeps one failure per node and object. A tracked file has several possible values, but needs only one button. */
 function oneForEach(changes: readonly Change[]): Change[] {
   const byThing = new Map<string, Change>();
   for (const change of changes) {

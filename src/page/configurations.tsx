@@ -25,7 +25,7 @@ interface AddedFilesProps {
   readonly onNew: () => void;
 }
 
-/** The ways to give the page files, but dropping and pasting. */
+/** The buttons for adding files to the page. */
 function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
   const choose = async ({ currentTarget }: TargetedEvent<HTMLInputElement>) => {
     const added = await readChosen(currentTarget.files);
@@ -60,12 +60,12 @@ function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
 interface EditorProps {
   readonly file: PageFile;
   readonly diagnostics: readonly Diagnostic[];
-  /** What to show and select. */
+  /** The source position to scroll to and select. */
   readonly place: Span | undefined;
   readonly onText: (text: string) => void;
 }
 
-/** A text field with the numbers of its lines, and a mark at each that a message is about. */
+/** A text area with line numbers, and a marker on each line that has a message. */
 function Editor({ file, diagnostics, place, onText }: EditorProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const numbers = useRef<HTMLDivElement>(null);
@@ -74,7 +74,7 @@ function Editor({ file, diagnostics, place, onText }: EditorProps) {
   useEffect(() => {
     if (field.current && place?.file === file.path) showPlace(field.current, lines, place);
   }, [place]);
-  // The most severe message of a line comes first.
+  // The most severe message of a line is sorted last, so that it wins in the map.
   const marked = new Map(
     diagnostics
       .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
@@ -125,7 +125,7 @@ interface FileFieldsProps {
   readonly onFiles: (files: readonly PageFile[]) => void;
 }
 
-/** The name of a file, and of its node. */
+/** The input fields for the name of a file and the name of its node. */
 function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsProps) {
   const rename = (path: string) => {
     if (path === '' || files.some((other) => other.path === path)) return;
@@ -172,7 +172,7 @@ interface ConfigurationsProps {
   readonly onFiles: (files: readonly PageFile[]) => void;
 }
 
-/** The files of a cluster, one of them in an editor, with the messages about all. */
+/** Shows the files of a cluster, an editor for the selected file, and the messages about all files. */
 export function Configurations({ title, translated, files, onFiles }: ConfigurationsProps) {
   const heading = useId();
   const [chosen, setChosen] = useState(0);
@@ -198,7 +198,7 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
   const drop = async (event: DragEvent) => {
     event.preventDefault();
     event.stopPropagation();
-    // A page that is a file itself may not read directories that way.
+    // A page that was opened from a file: URL may not be allowed to read dropped directories.
     const read = await readDropped(event.dataTransfer).catch(() => undefined);
     setRefused(read === undefined);
     if (read) add(read);
@@ -240,7 +240,7 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
   );
 }
 
-/** On a phone the files are folded once there is a cluster to see, and then as somebody wants them. */
+/** On a phone, collapses the files section once, when the first cluster appears. After that, the user controls it. */
 function useFold(hasCluster: boolean) {
   const fold = useState(true);
   const isDone = useRef(false);

@@ -2,7 +2,7 @@ import lb1 from '../../fixtures/start/haproxy-pair/lb1.conf?raw';
 import lb2 from '../../fixtures/start/haproxy-pair/lb2.conf?raw';
 import { contentOf, type PageFile } from './file-set.ts';
 
-/** The pair of the README. */
+/** The two-node example from the README. */
 export const example: readonly PageFile[] = [
   { path: 'lb1.conf', content: contentOf(lb1) },
   { path: 'lb2.conf', content: contentOf(lb2) },

@@ -19,14 +19,14 @@ const readOne = async (path: string, file: File): Promise<PageFile> => ({
   content: decodeText(new Uint8Array(await file.arrayBuffer())),
 });
 
-/** With their paths, if a directory was chosen. */
+/** Reads the files from a file input. If the user chose a directory, the files keep their relative paths. */
 export function readChosen(files: FileList | null): Promise<PageFile[]> {
   return Promise.all([...(files ?? [])].map((file) => readOne(file.webkitRelativePath || file.name, file)));
 }
 
-/** Dropped files, and all files of dropped directories. */
+/** Reads the dropped files, and all files inside dropped directories. */
 export async function readDropped(dropped: DataTransfer | null): Promise<PageFile[]> {
-  // Both are lost as soon as something is awaited.
+  // The browser invalidates the dropped items at the first await, so their entries and files are collected first.
   const items = [...(dropped?.items ?? [])].map(
     (item) => [item.webkitGetAsEntry(), item.getAsFile()] as const,
   );
@@ -40,7 +40,7 @@ export async function readDropped(dropped: DataTransfer | null): Promise<PageFil
 async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageFile[]> {
   const reader = directory.createReader();
   const found: FileSystemEntry[] = [];
-  // A reader gives at most a hundred at a time, and nothing at the end.
+  // readEntries returns at most 100 entries per call, and an empty list at the end.
   for (;;) {
     const some = await new Promise<FileSystemEntry[]>((resolve, reject) =>
       reader.readEntries(resolve, reject),
@@ -60,18 +60,18 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
   return files.flat();
 }
 
-/** A file that somebody dropped, chose, pasted or typed. */
+/** A file that the user dropped, chose, pasted or typed. */
 export interface PageFile {
-  /** Its path in the directory that all files share: as messages and generated files name it. */
+  /** The path relative to the common directory of all files. Messages and generated files use this name. */
   readonly path: string;
-  /** The same with the directories around it; absent: there are none. */
+  /** The path including the common directory. Absent if it equals `path`. */
   readonly place?: string;
   readonly content: FileContent;
-  /** The names of its nodes, with commas between, if somebody typed them. */
+  /** The comma-separated names of the nodes that use this file, if the user typed any. */
   readonly nodes?: string;
 }
 
-/** The options of the command line that the page keeps, by their names there. */
+/** The command line options that the page supports. */
 export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> & {
   readonly bystander?: readonly string[];
 };
@@ -93,7 +93,10 @@ function isSettings({ path }: PageFile): boolean {
 const placeOf = ({ place, path }: PageFile) => place ?? path;
 const isUsual = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
 
-/** More files. One that is there already is replaced, but keepalived.conf: browsers do not say whose it is. */
+/**
+ * Adds files to the set. A file replaces an earlier one with the same path. A second keepalived.conf is kept as another
+ * node's file, because the browser does not reveal its directory.
+ */
 export function withFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmpty(file));
   for (const file of added) {
@@ -106,7 +109,7 @@ export function withFiles(files: readonly PageFile[], added: readonly PageFile[]
   return arranged(all);
 }
 
-/** The files with the paths that they have in the directory that all share, as kp2pcm names them. */
+/** Sets the path of each file relative to the common directory of all files, as the command line does. */
 export function arranged(files: readonly PageFile[]): readonly PageFile[] {
   const [first = [], ...others] = files.map((file) => placeOf(file).split('/').slice(0, -1));
   const differs = first.findIndex((name, index) => others.some((directories) => directories[index] !== name));
@@ -121,7 +124,7 @@ function treeOf(files: readonly PageFile[]): FileTree {
   return memoryFileTree(new Map(files.map(({ path, content }) => [path, content])));
 }
 
-/** The configurations of the nodes, without the files that they include, and without those that are still empty. */
+/** Returns the main configuration file of each node. Included files and empty files are left out. */
 export function mainFiles(files: readonly PageFile[]): readonly PageFile[] {
   const included = includedFiles(
     treeOf(files),
@@ -132,7 +135,7 @@ export function mainFiles(files: readonly PageFile[]): readonly PageFile[] {
   return filled.length > 0 ? filled : mains;
 }
 
-/** A file set as the command line gives it to the translation, and the arguments that do the same there. */
+/** The translation input for a set of files, and the equivalent command line arguments. */
 interface Given {
   readonly input: TranslateInput;
   readonly read: ReadSettings | undefined;
@@ -144,7 +147,7 @@ export function givenBy(files: readonly PageFile[], options: PageOptions): Given
   const settings = files.find((file) => isSettings(file) && !isEmpty(file));
   const flags = Object.entries({
     ...options,
-    // The other name is found by itself.
+    // A file named kp2pcm.yaml is found automatically, so only another name needs --companion.
     ...(settings && settings.path !== 'kp2pcm.yaml' && { companion: settings.path }),
   }).flatMap(([name, value]) => {
     if (value === undefined || value === false || value === '') return [];
@@ -152,7 +155,8 @@ export function givenBy(files: readonly PageFile[], options: PageOptions): Given
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = mainFiles(files);
-  // Files beside the only one are its own: it is named, so that absolute includes are looked up there.
+  // A single configuration with included files gets a node name, so that its absolute includes are looked up among
+  // those files.
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isSettings(file));
   const named = mains.map((file, index) => nodesOf(file, index, isAlone));
   return {
@@ -162,7 +166,7 @@ export function givenBy(files: readonly PageFile[], options: PageOptions): Given
   };
 }
 
-/** As the command line takes the words that it returns. */
+/** Returns the nodes that use a file, and the command line arguments that would name the same nodes. */
 function nodesOf(file: PageFile, index: number, isAlone: boolean) {
   const { path } = file;
   const told = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);

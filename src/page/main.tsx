@@ -1,7 +1,7 @@
 import { render } from 'preact';
 import { App } from './app.tsx';
 
-// A file that is dropped beside the places for files must not replace the page.
+// By default, the browser would replace the page with a file that is dropped outside the drop areas.
 for (const name of ['dragover', 'drop']) addEventListener(name, (event) => event.preventDefault());
 
 const json = document.getElementById('given')?.textContent?.trim();

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Diagnostic, Span } from '../index.ts';
 
-/** More are shown when somebody asks for them, so many at a time that the page stays quick. */
+/** The number of messages shown at first. The user can request more, in batches that keep the page responsive. */
 const fewShown = 5;
 const moreShown = 100;
 
@@ -10,7 +10,7 @@ interface Props {
   readonly onOpen: (place: Span) => void;
 }
 
-/** Each message with what to do; its place leads to the line. */
+/** Lists the messages with their advice. A click on a message's position opens that line in the editor. */
 export function Messages({ diagnostics, onOpen }: Props) {
   const [most, setMost] = useState(fewShown);
   const bySeverity = (['error', 'warning', 'note'] as const).map((severity) =>

@@ -1,17 +1,17 @@
 import { useMemo } from 'preact/hooks';
 import { type Plan, type SimulatedStep, simulate, type VerificationSubject } from '../index.ts';
 
-/** More of anything is only counted. */
+/** The maximum number of nodes or VIPs that are listed by name. Further ones are only counted. */
 const mostNamed = 3;
 
-/** What is up, or missing, during some moments that follow each other. */
+/** A bar in the timeline. It shows what is running, or missing, during consecutive phases. */
 interface Bar {
   readonly moments: number;
   readonly kind: 'address' | 'keepalived' | 'watching' | 'pacemaker' | 'gap' | 'nothing';
   readonly text: string;
 }
 
-/** What one script does: the bars of each lane follow each other, and cover all moments. */
+/** The timeline of one script. The bars of each lane together cover all phases. */
 export interface Course {
   readonly title: string;
   readonly script: string;
@@ -20,7 +20,7 @@ export interface Course {
   readonly note: string;
 }
 
-/** The way to Pacemaker and the way back, with what is up at each moment (docs/scripts.md). */
+/** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
 export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: Course, back: Course] {
   const holders = addressesByNode(plan, start);
   const stays = (text: string) => [bar('address', 4, text)];
@@ -34,7 +34,7 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
-      // docs/measured.md
+      // The duration of the gap comes from docs/measured.md.
       [keepalived(2, nodes), bar('gap', 1, 'no failover for about 0.1 s'), bar('nothing', 1)],
       [bar('nothing', 1), watching, pacemaker],
     ],
@@ -54,7 +54,7 @@ export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: 
   return [there, back];
 }
 
-/** Keepalived starts first where the addresses are. */
+/** Returns the lanes for Keepalived during a rollback. Keepalived starts first on the nodes that hold VIPs. */
 function returning(nodes: readonly string[], isHolder: (name: string) => boolean): Bar[][] {
   const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
   if (first.length === 0 || others.length === 0)
@@ -65,7 +65,7 @@ function returning(nodes: readonly string[], isHolder: (name: string) => boolean
   ];
 }
 
-/** In maintenance mode. */
+/** The bar for the phases in which Pacemaker is in maintenance mode. */
 const watching = bar('watching', 2, 'Pacemaker in maintenance mode');
 const pacemaker = bar('pacemaker', 1, 'Pacemaker');
 
@@ -77,7 +77,7 @@ function bar(kind: Bar['kind'], moments: number, text = ''): Bar {
   return { kind, moments, text };
 }
 
-/** The nodes that have addresses, each with its own. */
+/** Returns the VIPs of each node that holds at least one. */
 function addressesByNode({ nodes, instances }: Plan, { groups }: SimulatedStep): Map<string, string[]> {
   const byNode = nodes.map(({ name }) => {
     const held = groups.flatMap(({ group, keepalived }) => (keepalived.nodes.includes(name) ? group : []));
@@ -87,7 +87,7 @@ function addressesByNode({ nodes, instances }: Plan, { groups }: SimulatedStep):
   return new Map(byNode.filter(([, held]) => held.length > 0));
 }
 
-/** Addresses that get no placeholder while Keepalived starts. */
+/** Returns a sentence about the VIPs that have downtime during a rollback, or an empty string if there are none. */
 function exceptionOf({ instances }: Plan): string {
   const some = instances.flatMap(({ addresses }) =>
     addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
@@ -101,7 +101,7 @@ function inWords(names: readonly string[]): string {
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter((part) => part !== '').join(' and ');
 }
 
-/** What is up at each moment of the migration and of the way back. */
+/** Shows what is running in each phase of the migration and the rollback. */
 export function MigrationView({ subject }: { readonly subject: VerificationSubject }) {
   const courses = useMemo(() => {
     const [start] = simulate(subject, []);

@@ -19,7 +19,10 @@ import { Configurations } from './configurations.tsx';
 import type { PageFile, PageOptions } from './file-set.ts';
 import { commandFor, useTranslation } from './translated.ts';
 
-/** A generated report. Its tokens become elements, so that text of a configuration is never markup. */
+/**
+ * Renders the Markdown report. Tokens become elements directly, so text from a configuration is never interpreted as
+ * HTML.
+ */
 function MarkdownText({ text }: { readonly text: string }) {
   const tokens = useMemo(() => lexer(text), [text]);
   return <>{tokens.map(elementOf)}</>;
@@ -29,7 +32,7 @@ function inside(token: Token) {
   return 'tokens' in token && token.tokens ? token.tokens.map(elementOf) : plain(token);
 }
 
-/** The lexer leaves character references as they are written. */
+/** Returns the text of a token with its character references decoded, which the Markdown lexer does not do. */
 function plain(token: Token): string {
   const text = 'text' in token ? token.text : token.raw;
   return text.replace(/&(amp|lt|gt|quot|#(\d+));/g, (_: string, name: string, code?: string) =>
@@ -103,12 +106,15 @@ function Table({ header, rows }: Tokens.Table) {
 }
 
 interface ChangesProps {
-  /** The configurations above, with which both sides begin. */
+  /** The files of the main editor. The old and the new side both start as copies of them. */
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
 }
 
-/** An old and a new configuration: what `kp2pcm diff` says, both clusters as pictures, and both texts. */
+/**
+ * The section that compares an old and a new configuration. It shows the output of `kp2pcm diff`, a picture of each
+ * cluster, and two editors.
+ */
 export function Changes({ files, options }: ChangesProps) {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -152,7 +158,7 @@ interface Sides {
 
 function Compared({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
-    // Other texts of the files mean nothing for the cluster, and the commands follow.
+    // The generated files are not compared, because the page lists the changed commands separately.
     const comparison = compareBundles({ ...before, artefacts: [] }, { ...after, artefacts: [] });
     return { ...comparison, answer: renderComparison({ ...comparison, commands: [] }).trim() };
   }, [before, after]);
@@ -191,7 +197,7 @@ interface SideProps {
   readonly title: string;
   readonly subject: VerificationSubject;
   readonly other: VerificationSubject;
-  /** What is said of the addresses that the other side lacks. */
+  /** The label for VIPs that the other side does not have. */
   readonly as: 'new' | 'removed';
 }
 
@@ -209,9 +215,9 @@ function Side({ title, subject, other, as }: SideProps) {
 
 interface ResultViewProps {
   readonly subject: VerificationSubject;
-  /** The text has an error since. */
+  /** True if the files now have an error, so that the view shows an earlier translation. */
   readonly isOld: boolean;
-  /** The arguments of kp2pcm. */
+  /** The command line arguments that give the same translation. */
   readonly words: readonly string[];
   readonly options: PageOptions;
   readonly onOptions: (options: PageOptions) => void;
@@ -219,14 +225,14 @@ interface ResultViewProps {
 
 const views = ['Report', 'First page of migrate.sh', 'pcs commands'] as const;
 
-/** The generated files, the options that change them, and the command that writes them. */
+/** Shows the generated files, the options that affect them, and the command that writes them. */
 export function ResultView({ subject, isOld, words, options, onOptions }: ResultViewProps) {
   const [view, setView] = useState<(typeof views)[number]>('Report');
   const { plan } = subject;
   const text = useMemo(() => {
     if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
     const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh'], options.pcs);
-    // What follows is the same for every plan.
+    // The rest of migrate.sh is hidden, because it is the same for every plan.
     return view === 'Report'
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');

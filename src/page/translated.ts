@@ -12,8 +12,8 @@ import { givenBy, type PageFile, type PageOptions } from './file-set.ts';
 type Contender = ElectionGroup['contenders'][number];
 
 /**
- * The elections with the nodes whose file is not there. Each is configured as the first one that is, with the priority that
- * the plan's score assumes.
+ * Adds the assumed peers to the elections. Each peer gets the configuration of the first given node, with the priority
+ * that matches its score in the plan.
  */
 function withAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
@@ -44,15 +44,15 @@ function peerOf(known: Contender, node: string, { instances }: Plan): Contender 
   };
 }
 
-/** What the page shows of a file set. */
+/** The translation of a set of files, as the page shows it. */
 export interface Translated {
   readonly files: readonly PageFile[];
   readonly translation: Translation;
-  /** The cluster as it can be played through; absent if an error stands in the way. */
+  /** The cluster to simulate. Absent if the translation has an error. */
   readonly subject?: VerificationSubject;
-  /** Nodes that only the others' files mention: what they do is assumed. */
+  /** The names of assumed peers, for which no file was given. */
   readonly missing: readonly string[];
-  /** The arguments of kp2pcm that do the same. */
+  /** The command line arguments that give the same translation. */
   readonly words: readonly string[];
 }
 
@@ -74,7 +74,10 @@ export function commandFor(words: readonly string[]): string {
   return ['kp2pcm', '-o', 'migration', ...words].map(quoteText).join(' ');
 }
 
-/** The translation of the files as they are. One that takes long waits until typing pauses. */
+/**
+ * Translates the files whenever they change. If the last translation was slow, the next one waits for a pause in
+ * typing.
+ */
 export function useTranslation(
   files: readonly PageFile[],
   options: PageOptions,
@@ -101,7 +104,7 @@ export function useTranslation(
   return translated;
 }
 
-/** What `kp2pcm page FILES…` puts into the page, as JSON. */
+/** The data that `kp2pcm page FILES…` embeds in the page as JSON. */
 export interface GivenPage {
   readonly files: readonly PageFile[];
   readonly options: PageOptions;

@@ -5,13 +5,13 @@ import { addressKey } from '../keepalived/words/ip-address.ts';
 
 type Host = Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'>;
 
-/** A host with the instance in which it has a certain VIP. */
+/** A host that lists a certain VIP, together with the instance that lists it. */
 interface Holder {
   readonly host: Host;
   readonly instance: VrrpInstance;
 }
 
-/** The most nodes that the distributions support in one Corosync cluster. */
+/** The maximum number of nodes that the distributions support in one Corosync cluster. */
 const mostNodes = 32;
 
 /** Settings that are equal on all nodes of a healthy cluster. Keepalived compares only eight bytes of a password. */
@@ -22,9 +22,8 @@ const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
 };
 
 /**
- * Explains why hosts that share VIPs may be more than one cluster. Separate networks can use the same private VIP, and no
- * keepalived.conf says on which network its host is.
- *
+ * Explains why hosts that share VIPs may be more than one cluster. Separate networks can use the same private VIP, and
+ * keepalived.conf does not show which network a host is on.
  * @returns the reason as a sentence, or undefined if the hosts look like one cluster
  */
 export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
@@ -47,7 +46,10 @@ export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
     : undefined;
 }
 
-/** One odd host is a mistake in one cluster, which the translation reports. A second cluster needs at least two hosts. */
+/**
+ * Lists the evidence that the hosts of one VIP form several clusters. A second cluster needs at least two hosts, so a
+ * single deviating host counts as a configuration mistake instead.
+ */
 function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
   if (holders.length < 4) return [];
   const countSharedValues = (readValue: (holder: Holder) => unknown): number =>
@@ -59,7 +61,7 @@ function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
   const priorities = holders.map(({ instance }) => instance.priority.value);
   const highest = priorities.reduce((one, other) => Math.max(one, other));
   const leaders = priorities.filter((priority) => priority === highest).length;
-  // A host without a source address counts as a value of its own.
+  // Hosts without a source address must not count as sharing one, so each of them gets a unique value.
   const repeatedSources = countSharedValues(
     ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
   );

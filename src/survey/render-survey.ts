@@ -34,12 +34,12 @@ function labelCluster({ name, status }: SurveyedCluster): string {
   return status === 'found' ? name : `${name} (${status.replace('-', ' ')})`;
 }
 
-/** Returns the remarks about the cluster as a whole: why it is not certain, and why it cannot be translated. */
+/** Returns the remarks on a cluster: why the grouping of its hosts is uncertain, and why it cannot be translated. */
 function listRemarks({ note, errors }: SurveyedCluster): string[] {
   return [...(note === undefined ? [] : [note]), ...errors.map((error) => `Cannot be translated: ${error}`)];
 }
 
-/** A terminal has room only for counts, so the details follow below the table. */
+/** Renders the survey for a terminal. The table has room only for counts, so the details follow below it. */
 function renderAsText(survey: Survey): string {
   const abbreviate = (items: readonly string[]): string =>
     items.length > 3 ? `${items.slice(0, 2).join(' ')} and ${items.length - 2} more` : items.join(' ') || '-';

@@ -28,7 +28,7 @@ export function reportSeveralClusters(
   ];
 }
 
-/** Moves that warning to the front, because most other messages are only its consequence. */
+/** Moves the warning about several clusters to the front, because most other messages follow from it. */
 export function putSeveralClustersFirst(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [
     ...diagnostics.filter(isAboutSeveralClusters),

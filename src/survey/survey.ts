@@ -18,11 +18,14 @@ export interface SkippedHost extends HostFile {
   readonly reason: string;
 }
 
-/** Hosts that belong together. */
+/** Hosts that appear to form one cluster. */
 export interface HostGroup {
-  /** `probable`: other hosts have the same VIP, but other settings. `ambiguous`: the hosts cannot be told apart. */
+  /**
+   * How certain the grouping is. `probable` means that other hosts have the same VIP but different settings.
+   * `ambiguous` means that the hosts may be several clusters that cannot be separated.
+   */
   readonly status: 'found' | 'probable' | 'ambiguous' | 'no-partner';
-  /** Explains every status except `found`. */
+  /** The explanation of the status. Absent if the status is `found`. */
   readonly note?: string;
   readonly hosts: readonly SurveyedHost[];
 }
@@ -31,13 +34,16 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   readonly name: string;
   readonly nodes: readonly HostFile[];
   readonly vips: readonly string[];
-  /** Why the cluster cannot be translated. */
+  /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
-  /** These three are absent if the cluster was not translated. */
+  /**
+   * The existing problems of the configuration. This field and the next two are absent if the cluster was not
+   * translated.
+   */
   readonly wrongToday?: readonly string[];
   readonly manualSteps?: readonly string[];
   readonly agents?: readonly string[];
-  /** Absent if the hosts are ambiguous. */
+  /** The command that translates the cluster. Absent if the status is `ambiguous`. */
   readonly command?: string;
 }
 
@@ -47,7 +53,7 @@ export interface Survey {
   readonly skipped: readonly SkippedHost[];
 }
 
-/** Reads the configuration of one host, or says why the host is in no cluster. */
+/** Reads the configuration of one host, or returns the reason why the survey skips the host. */
 export function readHost(file: HostFile, input: TranslateInput): SurveyedHost | SkippedHost {
   const { configurations, unread } = readNodes(input);
   const [configuration] = configurations;
@@ -79,7 +85,7 @@ export function findClusters(hosts: readonly SurveyedHost[]): HostGroup[] {
   });
 }
 
-/** The result of translating a group, and the command that does the same. */
+/** The result of translating a group of hosts, and the command line that would give the same result. */
 export interface GroupTranslation extends Pick<Translation, 'plan' | 'diagnostics'> {
   readonly command: string;
 }

@@ -1,7 +1,7 @@
 import { nameAfterNodes } from '../plan/cluster-name.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
-/** A host, and the file or directory that has its configuration. */
+/** A host name, and the file or directory that contains the host's configuration. */
 export interface HostFile {
   readonly name: string;
   readonly path: string;
@@ -13,9 +13,9 @@ export function toArgument({ name, path }: HostFile): string {
 }
 
 /**
- * Returns a function that writes the command that translates one cluster. Each call names another output directory.
- *
- * @param flags options that every command has
+ * Returns a function that builds the kp2pcm command line for one cluster. Each command line gets its own output
+ * directory.
+ * @param flags options to include in every command line
  */
 export function createCommandWriter(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
   const counts = new Map<string, number>();
@@ -23,7 +23,7 @@ export function createCommandWriter(flags: readonly string[]): (hosts: readonly 
     const name = nameAfterNodes(hosts);
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
-    // No cluster name has a dot, so this is not the name of another cluster.
+    // Cluster names cannot contain a dot, so the numbered directory cannot collide with another cluster's.
     const directory = `migration/${name}${count > 1 ? `.${count}` : ''}`;
     return ['kp2pcm', ...flags, '-o', directory, ...hosts.map(toArgument)].map(quoteText).join(' ');
   };

@@ -14,28 +14,30 @@ import type { Plan } from '../plan/plan.ts';
 import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
 import { choicesOf, possibleEvents, type Scenario } from './scenarios.ts';
 
-/** Where Pacemaker runs a group. */
+/** The nodes on which Pacemaker runs a resource group. */
 export interface Placement {
-  /** Nodes on which any of its members is up, sorted. */
+  /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
-  /** All members are up on the one node, or none anywhere; services of kp2pcm.yaml may be missing. */
+  /**
+   * True if all members run on the same node, or none runs at all. Services from kp2pcm.yaml are allowed to be stopped.
+   */
   readonly whole: boolean;
-  /** Those that follow the addresses are down, and the addresses up without them. */
+  /** True if the VIPs are up while a service in the same group is stopped. */
   readonly lacksService: boolean;
 }
 
-/** A state in which Pacemaker has nothing left to do. */
+/** A stable state of the cluster, in which Pacemaker has no actions pending. */
 export interface PacemakerState {
   readonly conditions: Conditions;
-  /** By the group's id. */
+  /** The placement of each resource group, by group ID. */
   readonly placements: ReadonlyMap<string, Placement>;
-  /** Where they were first, if a node has just started: its agents had not reported yet. */
+  /** The temporary placements after a node has started, before its checks have reported. */
   readonly early?: ReadonlyMap<string, Placement>;
 }
 
-/** Pacemaker's scheduler, which simulates one state after the other. */
+/** A simulation of Pacemaker's scheduler, which computes each cluster state from the previous one. */
 export interface Scheduler {
-  /** All nodes up and every check passed. */
+  /** Returns the initial state, in which all nodes are up and all checks succeed. */
   start(): PacemakerState | Promise<PacemakerState>;
   next(
     before: PacemakerState,
@@ -44,17 +46,20 @@ export interface Scheduler {
   ): PacemakerState | Promise<PacemakerState>;
 }
 
-/** Who has the addresses: without quorum Pacemaker also counts a node that died, since it cannot fence it. */
+/**
+ * Returns the live nodes that hold the VIPs. Without quorum, Pacemaker cannot fence a dead node and still lists it as
+ * active, so such nodes are removed.
+ */
 export function holdersOf({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
-/** One text for equal placements. */
+/** Returns a string that is equal for equal placements. */
 export function placementKey({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
 
-/** Where the groups are after a run of crm_simulate, from its output under the last heading, the same in all versions. */
+/** Parses the placement of each group from the final cluster status in the output of crm_simulate. */
 export function placementsIn(output: string, plan: Plan): Map<string, Placement> {
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
@@ -75,7 +80,10 @@ export function placementsIn(output: string, plan: Plan): Map<string, Placement>
   );
 }
 
-/** `vip-192.0.2.10 (ocf:heartbeat:IPaddr2): Started lb1`, a unit as `squid (systemd:squid)`, with more or less around it; a blocked one in brackets. */
+/**
+ * Parses the nodes on which each resource is started from status lines such as `vip-192.0.2.10 (ocf:heartbeat:IPaddr2):
+ * Started lb1`. A blocked resource lists its nodes in brackets.
+ */
 function runningIn(status: string): Map<string, string[]> {
   const found = new Map<string, string[]>();
   for (const line of status.split('\n')) {
@@ -88,42 +96,47 @@ function runningIn(status: string): Map<string, string[]> {
   return found;
 }
 
-/** A failover group with its counterpart in the plan. */
+/** A Keepalived failover group together with its resource group in the plan. */
 interface ComparedGroup {
   readonly election: ElectionGroup;
-  /** Id of the Pacemaker group. */
+  /** The ID of the resource group. */
   readonly id: string;
   readonly deviations: readonly Deviation[];
 }
 
-/** What was seen of a group after an event. */
+/** The observed state of a group after an event. */
 interface Seen {
   readonly conditions: Conditions;
   readonly placement: Placement;
-  /** Where it was before, and where it went while a node that has just started had not reported. */
+  /**
+   * Set after a node has started: where the group ran before, and where it ran until the checks of that node reported.
+   */
   readonly start?: { readonly before: readonly string[]; readonly early: Placement };
 }
 
-/** A step at which Pacemaker did something that Keepalived does not. */
+/** A step of a scenario in which Pacemaker behaves differently from Keepalived. */
 interface Divergence {
-  /** The nodes on which Keepalived might have the addresses then, each a list of nodes. */
+  /** The possible results under Keepalived. Each one lists the nodes that hold the VIPs. */
   readonly expected: readonly (readonly string[])[];
   readonly found: Placement;
-  /** It is over when all checks of the node that has just started have reported. */
+  /** True if the difference lasts only until all checks of a newly started node have reported. */
   readonly isEarly: boolean;
-  /** Where both had the group before. */
+  /** The nodes that held the group before this step. */
   readonly before: readonly string[];
-  /** The announcements that explain it, the fewest that do; undefined if none do. */
+  /** The smallest set of announced deviations that explains the difference, or undefined if none does. */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
 
-/** What Keepalived's next step depends on. */
+/** The part of Keepalived's state that determines the next election. */
 type Standing = Pick<Settled, 'masters' | 'stopped'>;
 
-/** Follows one group from event to event in both worlds. */
+/** Tracks one group through the events of a scenario, under both Keepalived and Pacemaker. */
 export class GroupHistory {
   readonly group: ComparedGroup;
-  /** False after a difference that nothing explains, or where Keepalived itself never settles. */
+  /**
+   * False once the comparison has to stop: after an unexplained difference, or if Keepalived never reaches a stable
+   * state.
+   */
   continues = true;
   private readonly seen: Seen[] = [];
   private explanation: readonly Deviation[] = [];
@@ -133,20 +146,21 @@ export class GroupHistory {
     this.group = group;
   }
 
-  /** Where the group was seen last. */
+  /** The nodes on which Pacemaker ran the group in the latest step. */
   get before(): readonly string[] {
     return this.seen.at(-1)?.placement.nodes ?? [];
   }
 
-  /** The nodes on which Keepalived might have the addresses under these conditions, as far as this history shows. */
+  /** Returns the nodes on which Keepalived could hold the VIPs under these conditions, given the steps so far. */
   expected(conditions: Conditions): readonly (readonly string[])[] {
     const election = explained(this.group, this.explanation);
     return nodesIn(election, follow(this.belief, election, conditions, this.seen.at(-1)?.conditions));
   }
 
   /**
-   * @param early where Pacemaker had the group until all checks of a node that has just started had reported
-   * @returns the divergence, if this step is the first that the explanation so far does not cover
+   * Records Pacemaker's placement after an event and compares it with Keepalived's election.
+   * @param early where Pacemaker ran the group until all checks of a newly started node had reported
+   * @returns the divergence, if the deviations assumed so far do not explain this step
    */
   step(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
     const { before } = this;
@@ -164,7 +178,7 @@ export class GroupHistory {
     return undefined;
   }
 
-  /** The possible results of Keepalived at an event, and which of them was seen. */
+  /** Computes Keepalived's possible results at one step, and which of them match Pacemaker's placement. */
   private judge(
     index: number,
     belief: readonly Standing[],
@@ -182,7 +196,7 @@ export class GroupHistory {
     return { possible, agreeing, isEarly };
   }
 
-  /** Looks for the fewest announcements under which all that was seen is what Keepalived would do. */
+  /** Finds the smallest set of announced deviations under which Keepalived would match every step observed so far. */
   private explain(): readonly Deviation[] | undefined {
     const bySize = choicesOf(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
@@ -227,9 +241,10 @@ function agrees(
 }
 
 /**
- * When Keepalived starts, it takes nothing from a master during three advert intervals, nor, with weight 0, before the first
- * successful check: until then the group stays where it was, or moves directly to its final node. If no node has it, one must
- * take it without waiting for a check result, which may never come.
+ * True if Pacemaker's placement is acceptable while the checks of a newly started node have not reported yet.
+ * After a start, Keepalived does not preempt for three advert intervals, nor before a check with weight 0 has
+ * succeeded. So the group must stay where it was, or move directly to its final node. If no node holds the group, some
+ * node must take it without waiting, because a check result may never arrive.
  */
 function waits(
   election: ElectionGroup,
@@ -241,13 +256,13 @@ function waits(
   return possible.some(({ masters }) => agrees(election, masters, early, explanation));
 }
 
-/** The nodes that have the addresses, for each different result. */
+/** Returns the nodes that hold the VIPs, once for each distinct election result. */
 function nodesIn(election: ElectionGroup, possible: readonly Standing[]): (readonly string[])[] {
   const lists = possible.map(({ masters }) => activeNodesIn(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
 
-/** A translation, as far as it can be measured. */
+/** The parts of a translation that `verify` needs. */
 export interface VerificationSubject {
   readonly plan: Plan;
   readonly elections: readonly ElectionGroup[];
@@ -256,28 +271,31 @@ export interface VerificationSubject {
 
 /** A kind of difference, with the shortest scenario that shows it. */
 export interface Difference extends Divergence {
-  /** Id of the Pacemaker group. */
+  /** The ID of the resource group. */
   readonly group: string;
   readonly election: ElectionGroup;
   readonly scenario: Scenario;
-  /** Without a majority of nodes Pacemaker stops everything: the plan's quorum policy announces it. */
+  /**
+   * True if the difference arises because Pacemaker has lost quorum. The plan's quorum policy announces such a
+   * difference.
+   */
   readonly isMinority: boolean;
-  /** In how many scenarios it was seen. */
+  /** The number of scenarios in which the difference occurred. */
   readonly count: number;
 }
 
 export interface Verification {
   readonly scenarios: number;
-  /** States of a group that were compared. */
+  /** The number of group states that were compared. */
   readonly compared: number;
   readonly differences: readonly Difference[];
-  /** Instances whose addresses are in other groups, so that there is nothing to compare. */
+  /** Instances that were not compared, because their VIPs are in other resource groups. */
   readonly leftOut: readonly string[];
-  /** Groups that Pacemaker can start on no node, although nothing has failed. */
+  /** Groups that Pacemaker cannot start on any node, even if nothing has failed. */
   readonly neverStarted: readonly string[];
 }
 
-/** Simulates scenarios with both, and collects the differences. */
+/** Runs scenarios against Keepalived's election and Pacemaker's scheduler, and collects the differences. */
 export class Comparison {
   private readonly groups: readonly ComparedGroup[];
   private readonly subject: VerificationSubject;
@@ -300,9 +318,8 @@ export class Comparison {
   }
 
   /**
-   * Simulates scenarios, several at a time, and records new or shorter differences in their order.
-   *
-   * @param progress told after each of them
+   * Simulates the scenarios in parallel, and records each kind of difference with its shortest scenario.
+   * @param progress called after each scenario
    */
   async playAll(
     scenarios: Iterable<Scenario>,
@@ -339,7 +356,7 @@ export class Comparison {
     };
   }
 
-  /** The first difference of each kind in a scenario, with the events up to it. */
+  /** Returns the first difference of each kind in a scenario, with the events that led to it. */
   private async differencesIn(scenario: Scenario): Promise<Map<string, Difference>> {
     const differences = new Map<string, Difference>();
     const histories = this.groups.map((group) => new GroupHistory(group));
@@ -360,7 +377,10 @@ export class Comparison {
     return differences;
   }
 
-  /** Lets nodes fail until no majority is left, if the plan's policy then stops everything. */
+  /**
+   * Simulates node failures until the cluster loses quorum. Does nothing for two nodes, or if the quorum policy is
+   * `ignore`.
+   */
   async playMinority(): Promise<void> {
     const { nodes, cluster } = this.subject.plan;
     if (cluster.quorumPolicy === 'ignore' || nodes.length < 3) return;
@@ -396,7 +416,7 @@ export class Comparison {
     return history.step(conditions, placement, early?.get(history.group.id));
   }
 
-  /** Omits one event after the other while the difference remains. */
+  /** Shortens a scenario by removing one event at a time, as long as the difference still occurs. */
   private async shortened(key: string, difference: Difference): Promise<Difference> {
     let shortest = difference;
     for (let index = 0; index < shortest.scenario.length; ) {

@@ -20,34 +20,37 @@ import {
 } from '../plan/plan.ts';
 
 /**
- * A difference that the plan announces: the election as it would be if Keepalived did what the announcement says of
- * Pacemaker. What Pacemaker does must then be explained by announcements alone.
+ * A difference from Keepalived that a message of the translation announces. It is modelled as a change to Keepalived's
+ * election. `verify` accepts Pacemaker's behaviour only if such changes explain it completely.
  */
 export interface Deviation {
-  /** Code of the finding. */
+  /** The code of the message that announces the difference. */
   readonly code: string;
   readonly applied: (group: ElectionGroup) => ElectionGroup;
-  /** Where Keepalived stops the addresses, Pacemaker may run them without the service that can run nowhere. */
+  /**
+   * True if Pacemaker may run the VIPs without their service when no node can run that service. Keepalived would stop
+   * the VIPs.
+   */
   readonly withoutService: boolean;
-  /** The lines that the announcement points at. */
+  /** The source lines to which the message refers. */
   readonly lines: readonly Place[];
-  /** The fates of these lines that are not exact. */
+  /** The outcomes of those source lines that are not translated exactly. */
   readonly fates: readonly Fate[];
 }
 
 type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
 
-/** How the election changes by what a message announces. */
+/** For each message code, the change to Keepalived's election that models the announced difference. */
 const changes: Readonly<Record<string, Change>> = {
-  // Stickiness holds for all nodes alike.
+  // Stickiness applies to all nodes alike, so preemption cannot differ between nodes.
   KP304: (group, { preempts }) => withMembers(group, () => ({ preempts })),
-  // Nodes that start leave the addresses where they are.
+  // A node that starts does not take over the VIPs.
   KP314: (group) => withMembers(group, () => ({ takesAtStart: false })),
   KP205: (group) => withMembers(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: completeEverywhere,
   KP354: countedByServices,
-  // Services that run only with another group: Pacemaker knows where that is.
+  // A check for a service that runs with another group succeeds only on the node of that group.
   KP356: (group) =>
     withTracked(group, (tracked) =>
       tracked.map((object) =>
@@ -78,7 +81,7 @@ interface Announcements {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** What the translation announces of a group, by its messages and fates. */
+/** Returns the deviations that the messages of the translation announce for a group. */
 export function announcedDeviations(
   group: ElectionGroup,
   instance: PlanInstance,
@@ -98,14 +101,14 @@ export function announcedDeviations(
   });
 }
 
-/** The election as Pacemaker does it, according to all that the translation announces. */
+/** Applies all announced deviations to an election, so that it describes Pacemaker's behaviour. */
 export function asAnnounced(group: ElectionGroup, translation: Announcements): ElectionGroup {
   const instance = instanceOf(group, translation.plan);
   const deviations = instance ? announcedDeviations(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
-/** What the plan has for a failover group. */
+/** Returns the entry of the plan that corresponds to a Keepalived failover group. */
 export function instanceOf({ contenders }: ElectionGroup, { instances }: Plan): PlanInstance | undefined {
   const names = new Set(contenders.flatMap(({ members }) => members.map((member) => member.instance)));
   return instances.find((instance) => instance.instances.some((name) => names.has(name)));
@@ -116,7 +119,7 @@ function inexactFates({ fates }: Plan, lines: readonly Place[]): Fate[] {
   return fates.filter((fate) => isLoss(fate.fate) && keys.has(lineOf(fate)));
 }
 
-/** The lines that decide a group's elections. */
+/** Returns the source lines that influence the elections of a group. */
 export function linesOf({ contenders }: ElectionGroup): Place[] {
   return contenders.flatMap(({ members, syncGroup }) => [
     ...members.flatMap(({ from, tracked }) => [...from, ...tracked.flatMap((object) => object.from)]),
@@ -124,12 +127,12 @@ export function linesOf({ contenders }: ElectionGroup): Place[] {
   ]);
 }
 
-/** Each line once. */
+/** Converts spans to source positions, and keeps one position per line. */
 export function placesOf(spans: readonly Place[]): Place[] {
   return [...new Map(spans.map((span) => [lineOf(span), placeOf(span)])).values()];
 }
 
-/** The election with the same settings for all members of a contender. */
+/** Returns a copy of the election in which all members of each contender get the same settings. */
 function withMembers(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
@@ -142,8 +145,8 @@ function withMembers(
 }
 
 /**
- * Where a service of kp2pcm.yaml replaces checks, needed-by is what a node without it loses. A service that is a member of
- * the group must run.
+ * Models checks that a service from kp2pcm.yaml replaces. A node on which the service fails loses the `needed-by`
+ * score. If the service is a member of the group, the node cannot hold the VIPs at all.
  */
 function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, plan: Plan): ElectionGroup {
   const members = primitivesIn(plan, id);
@@ -162,12 +165,12 @@ function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, pl
     return tracked.flatMap((object): TrackedObject[] => {
       const service = services.find(({ places }) => object.from.some((span) => places.has(lineOf(span))));
       if (!service) return [object];
-      // Several checks of a service are one by then.
+      // Several checks of the same service count only once.
       if (counted.has(service.id)) return [];
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // The cluster starts a member before it asks whether it runs.
+      // Pacemaker starts a group member before it monitors it, so the check does not fail on a backup node.
       const kept = service.isMember || !stopped ? check : object;
       return [{ ...kept, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
@@ -178,7 +181,7 @@ function preferenceOf(member?: ElectionMember): Partial<ElectionMember> {
   return member ? { priority: member.priority, preempts: member.preempts } : {};
 }
 
-/** A node with one instance of the group is taken to have all of them. */
+/** Gives every instance of the group to each node that has at least one of them. */
 function completeEverywhere(group: ElectionGroup): ElectionGroup {
   const known = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
@@ -193,14 +196,17 @@ function completeEverywhere(group: ElectionGroup): ElectionGroup {
   return { ...group, contenders };
 }
 
-/** What one member tracks applies to all: once, and as a hard condition if it is one for any of them. */
+/**
+ * Returns each object that any member of a sync group tracks, once. If one member tracks an object with weight 0, that
+ * weight is used.
+ */
 function trackedByAny(contender: Contender): TrackedObject[] {
   const objects = contender.members.flatMap((member) => countedObjects(contender, member));
   const same = groupedBy(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }
 
-/** The instances of a sync group that only some nodes have are together on every node. */
+/** Joins the instances of a sync group on every node, even if only some nodes configure the sync group. */
 function tiedEverywhere(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupedBy(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
     if (some.length === 1) return some[0];

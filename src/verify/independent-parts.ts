@@ -3,10 +3,9 @@ import { contentsOf } from '../plan/contents.ts';
 import type { Group, Plan } from '../plan/plan.ts';
 
 /**
- * Splits a plan into parts whose groups Pacemaker places without regard to the groups of the other parts. The simulation
- * needs one run per state of a part, instead of one per combination of their states.
- *
- * @returns plans that have only the resources of one part; the plan itself if it cannot be split
+ * Splits a plan into parts that Pacemaker places independently of each other. The simulation then needs one run per
+ * state of each part, instead of one run per combination of their states.
+ * @returns one plan per part, or the plan itself if it cannot be split
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = contentsOf(plan);

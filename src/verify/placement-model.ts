@@ -24,22 +24,25 @@ import type { PacemakerState, Placement, Scheduler, VerificationSubject } from '
 import { instanceOf } from './deviations.ts';
 import type { Attributes } from './simulated-cib.ts';
 
-/** A node attribute that an agent of the plan sets, and the tracked object that it reports, if there is one. */
+/** A node attribute that a resource agent of the plan sets, and the tracked object whose state it reports. */
 export interface WatchedAttribute {
   readonly attribute: string;
-  /** Absent where it reports none. */
+  /** The tracked object. Absent if the value of the attribute never changes. */
   readonly object?: ObjectName;
-  /** Nodes on which the agent runs. */
+  /** The nodes on which the resource agent runs. */
   readonly nodes: readonly string[];
-  /** What the agent writes for a state of the object. */
+  /** Returns the attribute value that the agent writes for a state of the tracked object. */
   readonly writes: (state: number) => string;
-  /** The cluster counts it itself: it is known as soon as the node is up. */
+  /** True for a fail count. Pacemaker maintains it itself, so it is known as soon as the node is up. */
   readonly isCounted?: true;
-  /** How long a change of the object goes unnoticed, at most. */
+  /** Returns the longest time until the agent detects a failure or a recovery. */
   readonly noticedWithinMs: (isFailure: boolean) => number;
 }
 
-/** What an agent with these parameters writes for the state of its object: 1 passed and 0 failed, or a file's value. */
+/**
+ * Returns the attribute value that an agent writes for a state. The state is 1 for success, 0 for failure, or the
+ * number in a tracked file.
+ */
 type Writes = (state: number, parameters: Primitive['attributes']) => string;
 
 const oneIfBad: Writes = (state) => (state === 0 ? '1' : '0');
@@ -50,7 +53,7 @@ const written: Readonly<Record<string, Writes>> = {
   'ocf:kp2pcm:track-process': oneIfBad,
   'ocf:heartbeat:ethmonitor': oneIfGood,
   'ocf:pacemaker:ping': oneIfGood,
-  // The final state is compared: by then no node waits any more.
+  // Only the final state is compared, and by then every preempt delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
     const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
@@ -60,8 +63,8 @@ const written: Readonly<Record<string, Writes>> = {
 };
 
 /**
- * The attributes of a plan. An interface is known by its name, anything else by the lines that define it; where an expansion
- * puts several objects on one line, by the attribute's name too.
+ * Lists the node attributes of a plan with their tracked objects. An interface is matched by its name, and any other
+ * object by the source lines that define it. If one line defines several objects (~SEQ), the attribute name decides.
  */
 export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(trackedBy));
@@ -76,7 +79,7 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
     const writes = written[agent];
     if (!writes) return [];
     const object = objectOf(resource, objects);
-    // Its agent never sees a failure.
+    // The agent of such an attribute never reports a failure.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysGood(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
@@ -85,10 +88,10 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
   });
 }
 
-/** Found once for each plan: the report asks several times for each group. */
+/** Caches the healthy node attributes of each plan, because the report needs them several times per group. */
 const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
-/** The attributes of each node while every check passes and every file contains 0. */
+/** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
 function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
   for (const resource of contentsOf(plan).primitives) {
@@ -102,7 +105,7 @@ function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
 }
 
 function noticing({ agent, attributes, operations }: Primitive): WatchedAttribute['noticedWithinMs'] {
-  // The watcher reports a link at once.
+  // The watcher process reports a link change immediately.
   const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
   const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
   const everyMs = millisecondsOf((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
@@ -111,10 +114,13 @@ function noticing({ agent, attributes, operations }: Primitive): WatchedAttribut
   return (isFailure) => everyMs * Number(isFailure ? fall : rise) + lookingMs;
 }
 
-/** So late that no failure-timeout of a test is over: 2100. */
+/** A failure timestamp in the year 2100, so that no failure-timeout expires during a simulation. */
 const neverExpires = '4102444800';
 
-/** A failed service is one whose monitor has failed: the cluster counts that in two attributes of the node. */
+/**
+ * Returns the two node attributes in which Pacemaker records a failed monitor of a service: fail-count and
+ * last-failure.
+ */
 function failures(service: Primitive, plan: Plan, objects: readonly TrackedObject[]): WatchedAttribute[] {
   const object = objectOf(service, objects);
   const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
@@ -122,7 +128,7 @@ function failures(service: Primitive, plan: Plan, objects: readonly TrackedObjec
   const operation = `${service.id}#monitor_${millisecondsOf(interval)}`;
   const nodes = nodesOf(service, plan);
   const counted = { object, nodes, isCounted: true, noticedWithinMs: noticing(service) } as const;
-  // The final state is compared: by then it has failed as often as allowed.
+  // Only the final state is compared, and by then the service has reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
     { ...counted, attribute: `fail-count-${operation}`, writes },
@@ -130,7 +136,7 @@ function failures(service: Primitive, plan: Plan, objects: readonly TrackedObjec
   ];
 }
 
-/** Pacemaker's time units, all allowed in kp2pcm.yaml; a number without a unit is seconds. */
+/** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
 function millisecondsOf(time: string): number {
   const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
   const scale: Readonly<Record<string, number>> = {
@@ -153,7 +159,7 @@ function objectOf(
   const named = (attribute = '') =>
     defined.find(({ kind, name }) => attributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // Where the name was taken it has a number at its end.
+  // If an attribute name was already in use, the plan has appended a number to it.
   return named(attribute) ?? named(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -173,7 +179,7 @@ function nodesOf({ id }: Primitive, plan: Plan): string[] {
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
 
-/** The attributes that a node has under these conditions. */
+/** Returns the attributes that a node has under the given conditions. */
 export function attributesOn(
   watched: readonly WatchedAttribute[],
   node: string,
@@ -193,13 +199,19 @@ export function attributesOn(
 
 type Placements = PacemakerState['placements'];
 
-/** Groups that are drawn to each other's services may change places again and again. */
+/**
+ * The maximum number of rounds per event. Groups that depend on each other's services could otherwise swap nodes
+ * forever.
+ */
 export const mostChanges = 5;
 
-/** The services that run only with a group, in a plan, and the checks that fail wherever they do not run. */
+/**
+ * Models services that run only together with a resource group. A check of such a service fails on every node that does
+ * not run the group.
+ */
 export class RunningServices {
   private readonly elections: readonly { readonly election: ElectionGroup; readonly group: string }[];
-  /** Checks of services that are members of a group. */
+  /** The checks whose service is a member of a resource group. */
   private readonly members: readonly {
     readonly node: string;
     readonly key: string;
@@ -214,7 +226,7 @@ export class RunningServices {
         .flatMap(({ agent }) => unitsOfAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // It should not run then: its group would never come to rest.
+      // A reversed check expects the service to be stopped. Tying it to the group would make the group move forever.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((known) => known.unit === unit)?.group;
@@ -235,9 +247,8 @@ export class RunningServices {
   }
 
   /**
-   * The conditions with the checks that fail since their service does not run on the node.
-   *
-   * @param when at once: only those that fail before anything else happens
+   * Adds to the conditions the checks that fail because their service is not running on the node.
+   * @param when if 'at once', only the checks that fail before the next election are added
    */
   besides(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
@@ -254,7 +265,7 @@ export class RunningServices {
     return { ...conditions, stopped };
   }
 
-  /** The conditions after an event. */
+  /** Returns the conditions after an event. */
   after({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.besides(
@@ -264,35 +275,40 @@ export class RunningServices {
     );
   }
 
-  /** What the services that have started and stopped since change; undefined if nothing. */
+  /**
+   * Returns the new conditions after services have started or stopped with their groups, or undefined if nothing has
+   * changed.
+   */
   change({ conditions, placements }: PacemakerState): Conditions | undefined {
     const now = this.besides(conditions, placements);
     return isSame(now.stopped, conditions.stopped) ? undefined : now;
   }
 }
 
-/** What Pacemaker adds up for a group on a node; with a sum below 0 the group cannot run there. */
+/**
+ * The scores that Pacemaker adds up for a group on a node. If the sum is negative, the group cannot run on that node.
+ */
 export type Scores = readonly number[];
 
-/** A state with the reason for it. */
+/** A cluster state together with the scores that led to it. */
 export interface ModelledState extends PacemakerState {
-  /** By group and node; nothing for a node that is down. */
+  /** The scores by group and node. Nodes that are down have no entry. */
   readonly scores: ReadonlyMap<string, ReadonlyMap<string, Scores>>;
 }
 
 /**
- * What Pacemaker makes of a plan, without Pacemaker: each group runs where the sum of its scores is highest, and nowhere
- * below 0. Tests compare it with crm_simulate.
+ * A model of Pacemaker's scheduler that needs no Pacemaker. Each group runs on the node with the highest sum of scores,
+ * and never on a node with a negative sum. Tests compare this model with crm_simulate.
  */
 export class PlacementModel implements Scheduler {
   private readonly plan: Plan;
   private readonly groups: readonly Group[];
   private readonly watched: readonly WatchedAttribute[];
   private readonly running: RunningServices;
-  /** Their resources. */
+  /** The IDs of the VIP resources. */
   private readonly addresses: ReadonlySet<string>;
 
-  /** @param tested another plan than the subject's own */
+  /** @param tested the plan to place, if a test wants to use a different one than the subject's */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
     this.groups = contentsOf(tested).groups;
@@ -316,13 +332,19 @@ export class PlacementModel implements Scheduler {
     return quorate ? state : { ...state, placements: this.withoutQuorum(before, event) };
   }
 
-  /** What starts and stops with the groups changes checks, and perhaps the places of the groups. */
+  /**
+   * Places the groups again until they are stable. Services that move with a group change check results, which can move
+   * groups in turn.
+   */
   private withServices(state: ModelledState, left = mostChanges): ModelledState {
     const changed = left > 0 && this.running.change(state);
     return changed ? this.withServices(this.settle(changed, state.placements), left - 1) : state;
   }
 
-  /** Nothing is started. Nobody may fence the node that died either, so its resources count as running there. */
+  /**
+   * Returns the placements after the loss of quorum. Pacemaker then starts nothing. It cannot fence a dead node either,
+   * so with fencing it considers that node's resources still active.
+   */
   private withoutQuorum({ placements }: PacemakerState, event: ClusterEvent): Map<string, Placement> {
     const { quorumPolicy, fencing } = this.plan.cluster;
     return new Map(
@@ -335,7 +357,7 @@ export class PlacementModel implements Scheduler {
     );
   }
 
-  /** @param isSilent whether the agents of a node have not reported yet */
+  /** @param isSilent returns true for a node whose checks have not reported yet */
   private settle(
     conditions: Conditions,
     before: Placements,
@@ -369,7 +391,9 @@ export class PlacementModel implements Scheduler {
     return { conditions, scores, placements: new Map(placements) };
   }
 
-  /** Members that have failed everywhere stay down, and so do those after them. */
+  /**
+   * Chooses the node for a group. A member that has failed on every node stays stopped, and so do the members after it.
+   */
   private place({ members }: Group, places: readonly Candidate[], holder: string | undefined): Placement {
     const sound = places.filter(({ broken }) => broken < 0);
     const [candidates, lacksService] = sound.length > 0 ? [sound, false] : [places, places.length > 0];
@@ -380,7 +404,10 @@ export class PlacementModel implements Scheduler {
   }
 }
 
-/** The nodes of a group in normal operation, the best first. `holder` has the group now. */
+/**
+ * Ranks the nodes of a group by their score while all nodes are healthy, best first. `holder` is the currently active
+ * node.
+ */
 export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
   const usual = knownUsual.get(plan) ?? usualAttributes(plan);
   knownUsual.set(plan, usual);
@@ -389,24 +416,30 @@ export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, hol
     .map((member) => {
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
       const scores = group?.kind === 'group' ? scoresOf(plan, group, node, node.name === holder) : [];
-      // A reversed check that forbids a node while it passes, such as one for maintenance, usually fails.
+      // Infinite scores are ignored. They come from reversed checks, such as a check for maintenance, which fail in
+      // normal operation.
       return { ...member, name: node.name, sum: sumOf(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
 }
 
-/** The nodes among which Pacemaker chooses in normal operation. */
+/** Returns the nodes that have the best score for a group while all nodes are healthy. */
 export function usualNodes(plan: Plan, instance: PlanInstance, holder?: string): string[] {
   return bestOf(usualRanking(plan, instance, holder), holder).map(({ name }) => name);
 }
 
-/** Where a group runs in normal operation; undefined if several nodes are equally good. */
+/**
+ * Returns the node that runs a group while all nodes are healthy, or undefined if several nodes have the best score.
+ */
 export function usualNode(plan: Plan, instance: PlanInstance, holder?: string): string | undefined {
   const [node, ...others] = usualNodes(plan, instance, holder);
   return others.length === 0 ? node : undefined;
 }
 
-/** Those with the highest sum; if the holder is among them, the group stays there. */
+/**
+ * Returns the nodes with the highest score. If the active node is among them, it is the only result, because the group
+ * stays there.
+ */
 function bestOf<T extends Pick<Candidate, 'name' | 'sum'>>(
   places: readonly T[],
   holder: string | undefined,
@@ -437,9 +470,9 @@ function scoresOf(
       if (colocation.score === 'INFINITY') return runs ? 0 : Number.NEGATIVE_INFINITY;
       return runs ? Number(colocation.score) : 0;
     });
-  // Every member that runs there wants to stay.
+  // Pacemaker adds the stickiness once for each member of the group.
   const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
-  // The preference first, then what changes it.
+  // The highest score comes first, so that the sum reads as the node's preference followed by adjustments.
   return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 
@@ -461,7 +494,7 @@ interface Node {
 interface Candidate {
   readonly name: string;
   readonly sum: number;
-  /** The first member that has failed there, or -1. */
+  /** The index of the first group member that has failed on this node, or -1. */
   readonly broken: number;
 }
 

@@ -7,17 +7,17 @@ import type { Difference, Verification } from './compare.ts';
 import { linesOf, placesOf } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
-/** A kind of difference as reports show it. */
+/** One kind of difference, in the form that the report shows. */
 interface ReportedDifference {
   readonly group: string;
   readonly announced: boolean;
-  /** Codes of the messages that announce it. */
+  /** The codes of the messages that announce the difference. */
   readonly codes: readonly string[];
   readonly sentence: string;
   readonly events: readonly string[];
   readonly keepalived: readonly (readonly string[])[];
   readonly pacemaker: readonly string[];
-  /** 0: it cannot be simulated. */
+  /** The number of scenarios that show the difference. It is 0 for a difference that cannot be simulated. */
   readonly scenarios: number;
   readonly lines: readonly Place[];
   readonly fates: readonly Fate[];
@@ -28,26 +28,29 @@ export interface VerificationReport {
   readonly format: 'kp2pcm.verify/1';
   readonly agrees: boolean;
   readonly scenarios: number;
-  /** Sequences of two changes that were not simulated, since there are too many. */
+  /** The number of two-failure scenarios that were skipped because of the limit on scenarios. */
   readonly pairsLeftOut: number;
   readonly compared: number;
   readonly seed: number;
-  /** The version, as crm_simulate prints it. */
+  /** The Pacemaker version, as crm_simulate prints it. */
   readonly tools: { readonly Pacemaker: string };
   readonly leftOut: readonly string[];
-  /** Absent if there are none. */
+  /** Groups that Pacemaker cannot start on any node. Absent if there are none. */
   readonly neverStarted?: readonly string[];
-  /** Codes of messages by which Keepalived does otherwise today than its model, if any; only the text has them. */
+  /**
+   * Codes of warnings about Keepalived behaviour that the election model does not cover. Only the text format shows
+   * them.
+   */
   readonly notCompared?: readonly string[];
   readonly differences: readonly ReportedDifference[];
 }
 
-/** How a verification was made, and the messages of its translation. */
+/** The settings of a verification run, and the messages of the translation. */
 interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'> {
   readonly diagnostics?: readonly Diagnostic[];
 }
 
-/** Unannounced differences first, then the announced ones; the simplest first. */
+/** Builds the report of a verification. Unannounced differences are listed before announced ones. */
 export function reportOf(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
   { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
@@ -90,7 +93,10 @@ function reportDifference(difference: Difference): ReportedDifference {
   };
 }
 
-/** What no event of a scenario shows: scripts that give up the addresses by stopping Keepalived, and resources that are followed. */
+/**
+ * Lists announced differences that no scenario can trigger: scripts that release the VIPs by stopping Keepalived, and
+ * groups that follow a promoted resource.
+ */
 function notSimulated(
   diagnostics: readonly Diagnostic[],
   seen: readonly ReportedDifference[],
@@ -105,12 +111,12 @@ function notSimulated(
   });
 }
 
-/** `lb1 fails, then chk_web fails on lb2` */
+/** Describes a scenario, for example `lb1 fails, then chk_web fails on lb2`. */
 export function scenarioInWords(scenario: Scenario): string {
   return scenario.map(eventInWords).join(', then ');
 }
 
-/** `chk_web fails on lb2` */
+/** Describes an event, for example `chk_web fails on lb2`. */
 export function eventInWords(event: ClusterEvent): string {
   const { kind, node } = event;
   if (kind === 'leaves') return `${node} is stopped cleanly`;
@@ -124,19 +130,19 @@ export function eventInWords(event: ClusterEvent): string {
   return `${object.name} ${kind} on ${node}`;
 }
 
-/** What each of the two does: `Keepalived keeps the VIPs on lb2, Pacemaker moves them to lb1`. */
+/** Describes a difference, for example `Keepalived keeps the VIPs on lb2, Pacemaker moves the VIPs to lb1`. */
 function differenceInWords(difference: Difference): string {
   const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${scenarioInWords(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => movedInWords(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // The node that had them may be among those that failed: then nobody stops them.
+  // The active node may be one of the failed nodes, so the sentence must not claim that Pacemaker stops the VIPs.
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${movedInWords(formerly, found.nodes)}${partly} (${group})`;
 }
 
-/** `moves the VIPs to lb2` */
+/** Describes what happens to the VIPs, for example `moves the VIPs to lb2`. */
 export function movedInWords(before: readonly string[], nodes: readonly string[]): string {
   const [first, ...others] = nodes;
   if (first === undefined) return before.length > 0 ? 'stops the VIPs' : 'runs the VIPs on no node';
@@ -147,9 +153,9 @@ export function movedInWords(before: readonly string[], nodes: readonly string[]
 
 export const verifyFormats = ['text', 'json', 'junit'] as const;
 
-/** The report of a verification in the wanted format, by default as text. */
+/** Renders the report of a verification in the requested format. The default is text. */
 export function renderVerification(report: VerificationReport, format?: string): string {
-  // kp2pcm.verify/1 requires the key pcs.
+  // The JSON format kp2pcm.verify/1 requires the key `pcs`, although verify no longer runs pcs.
   const tools = { pcs: 'not used', ...report.tools };
   if (format === 'json') return visibleJson({ ...report, tools, notCompared: undefined });
   return format === 'junit' ? renderJunit(report) : renderText(report);
@@ -183,7 +189,7 @@ function renderText(report: VerificationReport): string {
   return `${lines.filter((line) => line !== false && line !== undefined).join('\n')}\n`;
 }
 
-/** Lines of the source that are shown at most; a group's elections may depend on many. */
+/** The maximum number of source lines listed for one difference. */
 const mostLines = 12;
 
 function inLines({ sentence, announced, codes, lines, fates, scenarios }: ReportedDifference): string {
@@ -205,7 +211,10 @@ function inNumbers(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
-/** One test case for each difference, or a single one that passed. Announced differences pass, with a note. */
+/**
+ * Renders the report as JUnit XML, with one test case per difference. Announced differences pass, and unannounced ones
+ * fail.
+ */
 function renderJunit({ differences, scenarios, compared, tools }: VerificationReport): string {
   const failures = differences.filter(({ announced }) => !announced).length;
   const summary = `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared, Pacemaker ${tools.Pacemaker}`;
@@ -230,7 +239,7 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
   ].join('\n');
 }
 
-/** Between quotes or tags. XML allows no control characters, not even as references. */
+/** Escapes a text for an XML attribute or element. Control characters, which XML forbids, become U+FFFD. */
 function escaped(text: string): string {
   return quoteXml([...text].map((sign) => (isXmlText(sign) ? sign : '\ufffd')).join('')).slice(1, -1);
 }

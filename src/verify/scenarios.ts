@@ -9,30 +9,32 @@ import {
   usualConditions,
 } from '../keepalived/election.ts';
 
-/** Events, one after the other; the cluster settles after each. */
+/** A sequence of events. The cluster reaches a stable state after each event. */
 export type Scenario = readonly ClusterEvent[];
 
-/** Something that can fail and recover. */
+/** A failure, and the event that recovers from it. */
 export interface Change {
   readonly breaks: ClusterEvent;
   readonly heals: ClusterEvent;
 }
 
 export interface ScenarioWishes {
-  /** As many as that are filled up with random ones. */
+  /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
-  /** No more than these, but for single events, which are always all there; without it all pairs are. */
+  /**
+   * The maximum number of scenarios. Single failures are always included. Without a maximum, all pairs of failures are
+   * included too.
+   */
   readonly most?: number;
   readonly seed: number;
-  /** How many different changes they are made of, chosen by the seed; all by default. */
+  /** Limits the scenarios to this many different failures, chosen by the seed. By default, all failures are used. */
   readonly changes?: number;
 }
 
 /**
- * What may happen to a cluster, simple things first: each single event, each two in every order, all sets of events where
- * there are few, then random sequences. The same options give the same scenarios.
- *
- * @returns scenarios to simulate, and how many sequences of two changes were omitted
+ * Chooses the scenarios to simulate, simplest first: every single failure, every pair of failures in each order, larger
+ * sets if there are few, and then random sequences. The same options always give the same scenarios.
+ * @returns the scenarios, and the number of two-failure scenarios that were left out
  */
 export function chooseScenarios(groups: readonly ElectionGroup[], wishes: ScenarioWishes) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = wishes;
@@ -49,7 +51,7 @@ export function chooseScenarios(groups: readonly ElectionGroup[], wishes: Scenar
   return { scenarios, pairsLeftOut: two.length - chosen.length };
 }
 
-/** All that can happen to the nodes of these elections. */
+/** Lists every failure of a node or a tracked object that can occur in these elections. */
 export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   const contenders = groups.flatMap((group) => group.contenders);
   const nodes = [...new Set(contenders.map(({ node }) => node))];
@@ -64,7 +66,9 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   return withoutRepeats([...deaths, ...failures]);
 }
 
-/** A link that Keepalived does not track fails too, so that a plan which reacts to it is noticed. */
+/**
+ * Lists failures of links that Keepalived does not track, so that `verify` detects a plan that wrongly reacts to them.
+ */
 function changesOfUntrackedLinks(groups: readonly ElectionGroup[]): Change[] {
   return groups
     .flatMap((group) => group.contenders)
@@ -75,7 +79,7 @@ function changesOfUntrackedLinks(groups: readonly ElectionGroup[]): Change[] {
     );
 }
 
-/** An object that several instances track changes once. */
+/** Removes duplicate failures, which occur when several instances track the same object. */
 function withoutRepeats(changes: readonly Change[]): Change[] {
   return [...new Map(changes.map((change) => [JSON.stringify(change), change])).values()];
 }
@@ -88,7 +92,7 @@ function changesOfObject(
   const object = { kind, name };
   if (kind !== 'file')
     return [{ breaks: { kind: 'fails', node, object }, heals: { kind: 'recovers', node, object } }];
-  // The smallest value, a usual one, and one that is FAULT with this weight or its opposite.
+  // A tracked file gets the smallest value, a typical value, a value large enough to cause FAULT, and a negative value.
   const values = [...new Set([1, 20, weight === 0 ? 1 : Math.ceil(254 / Math.abs(weight))])];
   return [...values, -20].map((value) => ({
     breaks: { kind: 'writes', node, object, value },
@@ -116,7 +120,7 @@ function pairs(changes: readonly Change[]): Scenario[] {
   );
 }
 
-/** Every set of three and more changes, if there are not too many of them. */
+/** Returns a scenario for every set of three or more failures, or no scenarios if there are too many sets. */
 function subsets(changes: readonly Change[], most: number): Scenario[] {
   if (2 ** changes.length > most) return [];
   return choicesOf(changes)
@@ -125,7 +129,7 @@ function subsets(changes: readonly Change[], most: number): Scenario[] {
     .filter(isPossible);
 }
 
-/** Every way to choose some of a list, or none. */
+/** Returns all subsets of a list, including the empty one. */
 export function choicesOf<T>(list: readonly T[]): T[][] {
   return Array.from({ length: 2 ** list.length }, (_, choice) =>
     list.filter((_item, index) => (choice >> index) & 1),
@@ -136,7 +140,7 @@ function isPossible(scenario: Scenario): boolean {
   return possibleEvents(scenario).length === scenario.length;
 }
 
-/** Events without those that cannot happen: a node that did not fail does not return. */
+/** Removes impossible events from a scenario, such as the recovery of a node that has not failed. */
 export function possibleEvents(scenario: Scenario): Scenario {
   let conditions: Conditions = usualConditions;
   return scenario.filter((event) => {
@@ -146,7 +150,7 @@ export function possibleEvents(scenario: Scenario): Scenario {
   });
 }
 
-/** 4 to 12 events, each something that can happen then; failures recover in about half of them. */
+/** Creates a random scenario of 4 to 12 possible events. About half of the events are recoveries. */
 function randomScenario(changes: readonly Change[], random: () => number): Scenario {
   const events: ClusterEvent[] = [];
   let conditions: Conditions = usualConditions;
@@ -169,7 +173,7 @@ function shuffled<T>(list: readonly T[], random: () => number): T[] {
     .map(({ item }) => item);
 }
 
-/** Mulberry32: a small generator whose numbers are the same everywhere. */
+/** Returns a Mulberry32 random number generator, which gives the same sequence on every platform. */
 function randomNumbers(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

@@ -26,7 +26,10 @@ import {
 } from './placement-model.ts';
 import { eventInWords, movedInWords } from './report.ts';
 
-/** What is known to be wrong with the check or link that fails: why its failure moves nothing. */
+/**
+ * Returns the known configuration problems of the check or link that fails in an event. They explain why the failure
+ * causes no failover.
+ */
 function faultsBehind(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
@@ -41,38 +44,44 @@ function faultsBehind(
   return (plan.faults ?? []).filter(({ from }) => from.some((place) => lines.includes(lineOf(place))));
 }
 
-/** Where one of the two has a group's addresses, and why. */
+/** Where Keepalived or Pacemaker runs the VIPs of a group, and why. */
 interface Holding {
   readonly nodes: readonly string[];
-  /** By node: `150 − 60 = 90`, `is off`, or why it cannot have them. */
+  /** For each node, either its score (`150 − 60 = 90`) or the reason why it cannot hold the VIPs (`is down`). */
   readonly scores: ReadonlyMap<string, string>;
-  /** `moves the addresses to lb2 within 4.6 s: lb2 has 100, lb1 has 150 − 60 = 90` */
+  /** The result in words, for example `moves the VIPs to lb2 within 4.6 s: lb2 has 100, lb1 has 150 − 60 = 90`. */
   readonly sentence: string;
 }
 
 export interface SimulatedGroup {
-  /** Id of the Pacemaker group. */
+  /** The ID of the resource group. */
   readonly group: string;
   readonly keepalived: Holding;
   readonly pacemaker: Holding;
-  /** What announces a difference between the two, such as `message KP304`; undefined where they agree. */
+  /**
+   * The messages that announce a difference between Keepalived and Pacemaker, such as `message KP304`. Absent if both
+   * agree.
+   */
   readonly announcedBy?: readonly string[];
 }
 
-/** The cluster after an event. */
+/** The state of the cluster after an event. */
 export interface SimulatedStep {
-  /** `chk_web fails on lb1`; nothing for the start. */
+  /** The event in words, such as `chk_web fails on lb1`. Absent for the initial state. */
   readonly event?: string;
   readonly conditions: Conditions;
   readonly groups: readonly SimulatedGroup[];
-  /** What is wrong with the check that fails, if that is known. */
+  /** Known configuration problems of the check that failed in this step. */
   readonly faults: readonly FailoverFault[];
 }
 
-/** From the scheduler's decision until the address answers on another node (docs/measured.md). */
+/** The time from the scheduler's decision until the VIP answers on another node (see docs/measured.md). */
 const moveMs = 500;
 
-/** What Keepalived and the plan make of events, one after the other, beginning with all nodes up and every check passed. */
+/**
+ * Simulates a sequence of events under both Keepalived and the plan. At the start, all nodes are up and all checks
+ * succeed.
+ */
 export function simulate(subject: VerificationSubject, events: readonly ClusterEvent[]): SimulatedStep[] {
   const { plan, elections } = subject;
   const model = new PlacementModel(subject);
@@ -105,7 +114,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const possible = settle(election, known, group.settled.masters, options);
       const nodesOf = (masters: Masters) => activeNodesIn(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
-      // Where Keepalived's result depends on chance, it is the one that Pacemaker has.
+      // If Keepalived has several possible results, choose the one that matches Pacemaker's.
       group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =
@@ -142,12 +151,14 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
   return steps;
 }
 
-/** Whether a master that gives up can still say so: its peers then wait less. */
+/** True if the master can still send an advert with priority 0 when it resigns. Its peers then take over sooner. */
 function saysGoodbye(event: ClusterEvent): boolean {
   return 'object' in event ? event.object.kind !== 'interface' : event.kind === 'leaves';
 }
 
-/** Two nodes have quorum also when one is down; others need a majority. */
+/**
+ * True if the cluster has quorum. A two-node cluster keeps quorum with one node, and a larger cluster needs a majority.
+ */
 function isQuorate({ nodes, cluster }: Plan, { away }: Conditions): boolean {
   return (
     cluster.quorumPolicy === 'ignore' || nodes.length < 3 || (nodes.length - away.size) * 2 > nodes.length
@@ -161,7 +172,7 @@ function holding(
   time = '',
 ): Holding {
   const isSame = before.join() === nodes.join();
-  // With the last node that could have them they are gone.
+  // If the active node has died and no other node can take over, the VIPs are down immediately.
   const has = isSame
     ? ''
     : nodes.length === 0 && before.every((node) => scores.get(node) === 'is down')
@@ -174,12 +185,12 @@ function holding(
   return { nodes, scores, sentence: `${movedInWords(before, nodes)}${has}: ${reasons.join(', ')}` };
 }
 
-/** Whether a score is one, and no reason. */
+/** True if the text is a numeric score, and not the reason why a node has none. */
 export function isScore(score: string): boolean {
   return /^-?\d/.test(score);
 }
 
-/** `150 − 60 = 90`; `100 − 110, at least 1` where Keepalived sets a limit. */
+/** Formats a sum, such as `150 − 60 = 90`. If Keepalived clamps the priority, the text is `100 − 110, at least 1`. */
 function sumInWords(terms: readonly number[], total?: number): string {
   const [first = 0, ...others] = terms;
   const sum = terms.reduce((all, term) => all + term, 0);
@@ -225,7 +236,10 @@ function noticedMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): n
   return found?.noticedWithinMs(event.kind !== 'recovers') ?? 0;
 }
 
-/** Keepalived runs scripts at the same intervals, and is told of anything else at once. */
+/**
+ * Describes how long Keepalived needs to react to an event. Only track scripts add a polling delay, because Keepalived
+ * is notified of other changes immediately.
+ */
 function keepalivedTime(
   event: ClusterEvent,
   settledMs: number,
@@ -238,7 +252,7 @@ function keepalivedTime(
 
 function pacemakerTime(event: ClusterEvent, plan: Plan, watched: readonly WatchedAttribute[]): string {
   if (event.kind === 'returns') return ' when its checks have reported';
-  // What is typical; Keepalived's timers have a longest time.
+  // Pacemaker's time is a typical value, whereas Keepalived's timers give an upper limit.
   const usualMs = event.kind === 'dies' ? plan.cluster.failoverMs : noticedMs(event, watched) + moveMs;
   return ` in about ${secondsInWords(usualMs)}`;
 }

@@ -3,7 +3,7 @@ import { quoteXml } from '../quote-xml.ts';
 
 export type Attributes = Readonly<Record<string, string>>;
 
-/** A CIB with all nodes up, nothing running yet, and these attributes. */
+/** Returns a CIB in which all nodes are online with the given attributes, and no resource is running yet. */
 export function withNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
   const nodes = [...attributes].map(([node, own]) => nodeState(node, own)).join('');
   const names = [...attributes.keys()].map((node) => `<node id=${quoteXml(node)} uname=${quoteXml(node)}/>`);
@@ -15,8 +15,9 @@ export function withNodes(cib: string, attributes: ReadonlyMap<string, Attribute
 }
 
 /**
- * A node that returns. The scheduler keeps a failed node's history in the file, so its resources would still be active there;
- * a real cluster erases it. And without it crm_simulate takes an earlier migration to the node for one that is under way.
+ * Returns a CIB in which a failed node is back online.
+ * The node's resource history is erased, as in a real cluster. Otherwise its resources would still appear active.
+ * Migration records are erased too, because crm_simulate would treat them as migrations in progress.
  */
 export function withReturned(cib: string, node: string, attributes: Attributes): string {
   return cib
@@ -24,7 +25,7 @@ export function withReturned(cib: string, node: string, attributes: Attributes):
     .replace(nodeStatePattern(node), () => nodeState(node, attributes));
 }
 
-/** New values of a node's attributes. */
+/** Returns a CIB in which the attributes of a node have new values. */
 export function withAttributes(cib: string, node: string, attributes: Attributes): string {
   return cib.replace(nodeStatePattern(node), (state) =>
     state
@@ -35,7 +36,7 @@ export function withAttributes(cib: string, node: string, attributes: Attributes
 
 function nodeStatePattern(node: string): RegExp {
   const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  // Lazy, or the slash of an element without content goes to the wrong side, and the next node with it.
+  // The match must be lazy. Otherwise it would run past the end of an empty element and include the next node.
   return new RegExp(`<node_state [^>]*uname=${name}[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
 }
 
@@ -56,13 +57,14 @@ function transient(node: string, attributes: Attributes): string {
   return `<transient_attributes id=${quoteXml(node)}>${list}</transient_attributes>`;
 }
 
-/** This number of addresses is enough to show that a group moves as a whole. */
+/** Two VIPs per group are enough to show that a group moves as a whole. */
 const kept = 2;
 
 /**
- * A configuration and its plan with a few addresses of each group: the time that crm_simulate takes grows with the square of
- * them (240 addresses: 10 s of processor time for one start). The others have no constraints of their own, and are where the
- * group is. What they wanted to stay, those that are left want together.
+ * Reduces each group in a CIB and its plan to a few VIPs, because the run time of crm_simulate grows with the square of
+ * their number (240 VIPs take 10 s per run).
+ * Only VIPs without constraints of their own are removed. The stickiness of the remaining members is raised, so that
+ * the group's total stays the same.
  */
 export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
@@ -99,14 +101,17 @@ export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: str
   return { cib: smaller, plan: { ...plan, resources } };
 }
 
-/** Removes the resources that a part of the plan does not have from a CIB, with their constraints and their history. */
+/**
+ * Removes from a CIB all resources that are not in the given part of the plan, together with their constraints and
+ * history.
+ */
 export function keepResourcesOf(cib: string, part: Plan): string {
   const kept = new Set(part.resources.map(({ id }) => id));
   const removeElements = (text: string, element: string, references: string): string =>
     text.replace(
       new RegExp(`<${element}( [^>]*?)(?:/>|>[\\s\\S]*?</${element}>)`, 'g'),
       (whole, attributes) => {
-        // The history of a clone may have the number of the instance behind its id.
+        // In the history of a clone, the ID may be followed by a colon and the instance number.
         const ids = attributes.matchAll(new RegExp(` (?:${references})="([^":]*)`, 'g'));
         return [...ids].every(([, id]) => kept.has(id)) ? whole : '';
       },
