@@ -143,13 +143,13 @@ function ownLink({ tracksOwnInterface, interface: own }: VrrpInstance): string |
 /** Including the interfaces of the addresses, except with no_track. */
 function watchedLinks(group: FailoverGroup): TrackEffect[] {
   const links = membersOf(group).flatMap(({ node, configured }) => {
-    const names = new Set([ownLink(configured), ...dependedLinks(configured).map(({ name }) => name)]);
-    const from = [configured.interface.from ?? configured.directive];
-    return [...names].flatMap((name) =>
+    const own = { name: ownLink(configured), from: configured.interface.from ?? configured.directive };
+    const byName = groupedBy([own, ...dependedLinks(configured)], ({ name }) => name);
+    return [...byName.values()].flatMap(([{ name, from }]) =>
       // The loopback interface never loses its link.
       name === undefined || name === 'lo'
         ? []
-        : [{ kind: 'interface' as const, name, node, weight: 0, reverse: false, from }],
+        : [{ kind: 'interface' as const, name, node, weight: 0, reverse: false, from: [from] }],
     );
   });
   return eachOnce(links);

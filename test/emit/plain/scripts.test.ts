@@ -102,6 +102,13 @@ describe('--plain', () => {
     expect([isPlain, rest]).toEqual([true, planNodes(vrrpPair(), { agents: 'standard' }).plan]);
   });
 
+  it('names the line of the VIP above the monitor of a second interface', () => {
+    const addresses = ['192.0.2.1/24', '198.51.100.1/24 dev eth1'];
+    const script = textOf(planNodes(vrrpPair({ addresses }), plain).plan, 'migrate.sh');
+    expect(script).toMatch(/lb2\.conf:2\)\npcs -f new\.xml resource create interface-eth0 /);
+    expect(script).toMatch(/lb2\.conf:7\)\npcs -f new\.xml resource create interface-eth1 /);
+  });
+
   it('names the line of keepalived.conf above the command that comes from it', () => {
     expect(textOf(pair, 'migrate.sh')).toMatch(
       /\(lb1\.conf:6, lb2\.conf:6\)\npcs -f new\.xml resource create vip-/,
