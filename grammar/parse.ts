@@ -22,7 +22,10 @@ import {
   spanBetween,
 } from './source/diagnostic.ts';
 
-/** Every token ends up in a node. Those of a rule come sorted by kind; the line that each starts on gives their order back. */
+/**
+ * Converts the children of a parse tree node into statements. Chevrotain groups the children by kind, so they are
+ * sorted by line number to restore the order of the file.
+ */
 function statementsOf(node: CstNode, logical: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
   for (const child of nodes(node, 'directive')) {
@@ -32,7 +35,7 @@ function statementsOf(node: CstNode, logical: LogicalText): Statement[] {
     const statement: Statement = { kind: 'stray-block', block: buildBlock(child, logical) };
     found.push({ line: lineOf(tokens(child, 'LeftBrace')), statement });
   }
-  // A block closes once; only the whole text has right braces of its own.
+  // Unmatched closing braces occur only at the top level. The closing brace in a block belongs to that block.
   if (node.name === 'configuration') {
     for (const token of tokens(node, 'RightBrace')) {
       found.push({ line: lineOf([token]), statement: { kind: 'stray-close', span: spanOf(token, logical) } });
@@ -46,7 +49,7 @@ function buildDirective(node: CstNode, logical: LogicalText): Directive {
   const open = all.find(({ image }) => image.startsWith('"') && !isQuoted(image));
   const words = all.filter((token) => token !== open).map((token) => wordOf(token, logical));
   const block = nodes(node, 'block')[0];
-  // A line that starts with an open quote has no word; Keepalived sees an empty keyword there.
+  // A line that starts with an unclosed quote has no words. Keepalived reads an empty keyword there.
   const [first = emptyWord(open, logical), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
@@ -86,7 +89,7 @@ function emptyWord(open: IToken | undefined, logical: LogicalText): Word {
 }
 
 function spanOf(token: IToken, logical: LogicalText): Span {
-  // A brace's token holds the line feed after it.
+  // The token of a brace includes the following line feed, which must not be part of the span.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
   const line = logical.lines[lineOf([token])];
   if (!line) throw new Error('a token outside the logical text');
@@ -94,7 +97,7 @@ function spanOf(token: IToken, logical: LogicalText): Span {
   return mappedSpan(line, start, start + length);
 }
 
-/** The logical line, from 0, of the first of some tokens. */
+/** Returns the zero-based index of the logical line on which the first token starts. */
 function lineOf([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
@@ -107,11 +110,12 @@ function tokens(node: CstNode, name: string): IToken[] {
   return (node.children[name] ?? []) as IToken[];
 }
 
-// The lexer works on the logical text: one directive, entry or brace a line, comments gone. Keywords are data, not tokens.
+// The lexer reads the logical text, which has no comments and has one directive, entry or brace per line. Keywords are
+// ordinary words for the lexer, and are looked up in tables later.
 
 const LineEnd = createToken({ name: 'LineEnd', pattern: /\n/, start_chars_hint: ['\n'] });
 
-// keepalived splits words at space, tab, form feed, vertical tab and CR; a no-break space is a part of a word.
+// Keepalived splits words at space, tab, form feed, vertical tab and CR. A no-break space is part of a word.
 const Blank = createToken({
   name: 'Blank',
   pattern: /[ \t\f\v\r]+/,
@@ -134,15 +138,16 @@ const RightBrace = createToken({
   line_breaks: true,
 });
 
-// The class is negated, so the lexer cannot work out the first characters by itself, and without a hint it is three times
-// slower. It keeps them in buckets: one for each code below 256, then one for every 255 codes; one of each is enough.
+// The pattern for words uses a negated character class, so Chevrotain cannot compute which characters may start a word.
+// Without a hint, the lexer is three times slower. Chevrotain groups start characters into buckets: one for each code
+// below 256, then one for every 255 codes. The hint needs only one character from each bucket.
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
 const bucketStarts = Array.from({ length: 257 }, (_, bucket) => Math.max(256, 255 * (bucket + 1)));
 /**
- * A word: quoted, plain, or a quote that nothing closes. One token for all three, since each costs start-up time.
- * No escape exists inside quotes: a backslash before the closing quote does not protect it.
+ * Matches a plain word, a quoted word, or an unclosed quote. One token type covers all three, because every token type
+ * adds to the start-up time. A backslash does not escape the closing quote.
  */
 const WordToken = createToken({
   name: 'Word',
@@ -151,13 +156,12 @@ const WordToken = createToken({
   start_chars_hint: [...asciiStarts, ...bucketStarts],
 });
 
-/** In the order in which they are tried. */
+/** All token types, in the order in which the lexer tries them. */
 const allTokens: TokenType[] = [LineEnd, Blank, LeftBrace, RightBrace, WordToken];
 
 /**
- * The grammar of the logical text. Every sequence of tokens matches: what Keepalived reports and skips
- * (a stray brace, a missing one) has a place of its own, so that the rest of the file is still read.
- * Three rules, because each costs start-up time.
+ * Parses the logical text. The grammar accepts every sequence of tokens, including extra and missing braces, so that
+ * the rest of a broken file is still read. It has only three rules, because every rule adds to the start-up time.
  */
 export class KeepalivedParser extends CstParser {
   configuration = this.RULE('configuration', () => {
@@ -190,12 +194,12 @@ export class KeepalivedParser extends CstParser {
   }
 }
 
-/** `skipValidations` saves start-up time; the tests build both with validations on. */
+/** Creates the lexer. `skipValidations` saves start-up time, and only the tests run with validations. */
 export function createLexer(skipValidations: boolean): Lexer {
   return new Lexer(allTokens, {
     ensureOptimizations: true,
     positionTracking: 'onlyStart',
-    // A carriage return within a line is a space to Keepalived, not the end of the line.
+    // Keepalived treats a carriage return inside a line as a space, not as the end of the line.
     lineTerminatorsPattern: /\n/g,
     lineTerminatorCharacters: ['\n'],
     skipValidations,
@@ -204,15 +208,15 @@ export function createLexer(skipValidations: boolean): Lexer {
 
 let shared: { readonly lexer: Lexer; readonly parser: KeepalivedParser } | undefined;
 
-/** Parses a logical text. Total: whatever is odd about the braces or quotes becomes a node and a diagnostic. */
+/** Parses a logical text into a syntax tree. Unbalanced braces and quotes produce diagnostics, not exceptions. */
 export function parse(logical: LogicalText): Reported<ConfigurationAst> {
-  // Built at the first use and kept: construction costs several milliseconds, which --help need not pay.
+  // The lexer and the parser are built on first use, because that takes milliseconds that --help can save.
   shared ??= { lexer: createLexer(true), parser: new KeepalivedParser(true) };
   const { lexer, parser } = shared;
   const { tokens, errors } = lexer.tokenize(logical.text);
   parser.input = tokens;
   const tree = parser.configuration();
-  // Every text matches the tokens and every token sequence the grammar: an error here is ours, not the user's.
+  // The grammar accepts every text, so an error here is a bug in kp2pcm and not a mistake of the user.
   const problem = errors[0]?.message ?? parser.errors[0]?.message;
   if (problem !== undefined) throw new Error(`the grammar does not cover this text: ${problem}`);
   const statements = statementsOf(tree, logical);
@@ -274,7 +278,10 @@ function closeMissingBefore({ before, open }: MissingClose): Diagnostic {
   });
 }
 
-/** A block's keyword and name. Of other lines only the keyword: the value may be a password. */
+/**
+ * Returns the keyword and name of a block. For other lines it returns only the keyword, because the value may be a
+ * password.
+ */
 function headOf({ words: [keyword, name], block }: Directive): string {
   return block && name ? `${keyword.value} ${name.value}` : keyword.value;
 }

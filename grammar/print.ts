@@ -2,11 +2,10 @@ import type { ConfigurationAst, Directive, Statement, Word } from './ast/nodes.t
 import { readByParentOnly } from './reader/read-node.ts';
 
 /**
- * AST → keepalived.conf. The parser reads the same AST from it, except for places.
- *
- * @throws RangeError when no text can express a line: Keepalived has no escape for a comment sign outside quotes or for what
- * its line reader takes for itself, and takes away spaces before a backslash at the end, a carriage return there, and what
- * follows a NUL
+ * Prints a syntax tree as keepalived.conf. Parsing the result gives the same tree, apart from the positions.
+ * @throws RangeError if a line cannot be written so that Keepalived reads it back unchanged. That applies to a line
+ * with an unquoted comment sign that cannot be escaped, a line that looks like an include, condition, sequence or
+ * definition, a line with a NUL, and a line that ends in a carriage return or in a space and a backslash.
  */
 export function printConfiguration({ statements }: ConfigurationAst, { indent = '    ' } = {}): string {
   const lines = statements.flatMap((statement) => {
@@ -17,7 +16,8 @@ export function printConfiguration({ statements }: ConfigurationAst, { indent = 
 }
 
 /**
- * The line of some words, in quotes where they were and where they must be. No word can hold a `"`, a line feed or a NUL.
+ * Joins words into a line, and quotes those that were quoted or need quotes. The words must not contain a double quote,
+ * a line feed or a NUL.
  */
 export function lineOfWords(words: readonly Word[]): string {
   return words
@@ -28,13 +28,16 @@ export function lineOfWords(words: readonly Word[]): string {
     .join(' ');
 }
 
-/** What the line reader itself processes at the start of a line. */
+/** Matches a first word that the line reader would treat as a condition, sequence, definition or include. */
 const readersOwn = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
 
-/** A second condition on a line is a word to Keepalived; printed at the start of a line it would be the first. */
+/**
+ * Matches a line that the line reader would treat as a condition, sequence, definition or include. For example, a
+ * second `@id` on a line is an ordinary word, but it would become a condition if it were printed first.
+ */
 const readersOwnLine = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
 
-/** @param escapes - It is in a block of which comments are cut once only, so that a backslash protects a sign. */
+/** @param escapes - True if Keepalived strips comments only once in this block, so `\#` and `\!` survive. */
 function printedLines(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
   const head = statement.kind === 'directive' ? headLines(statement, escapes) : ['{'];
@@ -44,14 +47,14 @@ function printedLines(statement: Statement, indent: string, escapes: boolean): s
   return [...head, ...inside.map((line) => indent + line), ...(block.close ? ['}'] : [])];
 }
 
-/** A directive up to the brace of its block. */
+/** Returns the lines of a directive up to and including the opening brace of its block. */
 function headLines({ text, block }: Directive, escapes: boolean): string[] {
   const line = writable(text, escapes);
   if (!block) return [line];
   return swallowsBrace(text) ? [line, '{'] : [`${line} {`];
 }
 
-/** A line with the backslashes before its `#` and `!` that the reader takes away. */
+/** Escapes each unquoted `#` and `!` in a line with a backslash, which the line reader removes again. */
 function writable(text: string, escapes: boolean): string {
   if (/[ \t]\\$|\r$|\0/.test(text) || readersOwnLine.test(text))
     throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
@@ -62,10 +65,13 @@ function writable(text: string, escapes: boolean): string {
   });
 }
 
-/** Comment signs, and before them all that hides one: a backslash, and quotes. */
+/** Matches comment signs. It also matches escapes and quoted strings, so that signs inside them are skipped. */
 const commentSigns = /\\.?|"(?:\\.|[^"\\])*"?|[#!]/gs;
 
-/** After an open quote a brace is plain text, a backslash has an effect only at the end of its line, and `$` uses `{`. */
+/**
+ * True if a `{` at the end of this line would change its meaning. That is the case after an unclosed quote, a final
+ * backslash or a final `$`.
+ */
 function swallowsBrace(text: string): boolean {
   return (text.match(/"/g) ?? []).length % 2 === 1 || /[\\$]$/.test(text);
 }

@@ -2,21 +2,21 @@ import { lookUp, rootTable } from '../directives/index.ts';
 import type { DirectiveTable } from '../directives/spec.ts';
 import type { Span } from '../source/diagnostic.ts';
 
-/** A word of a directive, as Keepalived splits it: quotes are gone, nothing else is. */
+/** A word of a directive, as Keepalived splits the line. The value is the text without its surrounding quotes. */
 export interface Word {
   readonly value: string;
   readonly quoted: boolean;
   readonly span: Span;
 }
 
-/** One logical line: a keyword with its words, or an entry of a list; with the block that follows, if any. */
+/** One logical line, which is a keyword with its arguments or an entry of a list, and the block that follows it. */
 export interface Directive {
   readonly kind: 'directive';
-  /** At least one. The first is the keyword, or the first word of an entry. */
+  /** The words of the line. There is at least one: the keyword, or the first word of a list entry. */
   readonly words: readonly [Word, ...Word[]];
-  /** The line as Keepalived sees it after comments and definitions: script strings are split again from it. */
+  /** The line after comments are removed and definitions are expanded. Script commands are parsed from this text. */
   readonly text: string;
-  /** A quote was opened and never closed; Keepalived drops the rest of the line. */
+  /** The position of a quote that is never closed. Keepalived drops the rest of the line from there. */
   readonly unterminatedQuote?: Span;
   readonly span: Span;
   readonly block?: Block;
@@ -24,27 +24,28 @@ export interface Directive {
 
 export interface Block {
   readonly open: Span;
-  /** Absent: the file ended first. */
+  /** The position of the closing brace. It is absent if the file ends before the block is closed. */
   readonly close?: Span;
   readonly statements: readonly Statement[];
 }
 
 export type Statement =
   | Directive
-  /** A `{` that follows no directive. */
+  /** An opening brace that has no directive before it. */
   | { readonly kind: 'stray-block'; readonly block: Block }
-  /** A `}` that closes nothing. */
+  /** A closing brace that has no matching opening brace. */
   | { readonly kind: 'stray-close'; readonly span: Span };
 
-/** What the author wrote, with the author's nesting; nothing is dropped. */
+/** The syntax tree of a whole configuration. It keeps every line, nested as the braces in the file specify. */
 export interface ConfigurationAst {
   readonly kind: 'configuration';
   readonly statements: readonly Statement[];
 }
 
 /**
- * The statements with other directives. `change` gets each directive with the value for the surrounding block, and returns it
- * with the value for its own block.
+ * Returns a copy of the statements in which `change` has been applied to every directive. `change` receives a directive
+ * and a context value from the surrounding block. It returns the new directive and the context value for the
+ * directive's own block.
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],
@@ -61,12 +62,12 @@ export function mapDirectives<Around>(
   });
 }
 
-/** A line before which the } of a block is missing. */
+/** Describes a place where a closing brace is missing before a line. */
 export interface MissingClose {
   readonly before: Directive;
-  /** The blocks that should have ended there, innermost first. */
+  /** The blocks that should have been closed before the line, innermost first. */
   readonly open: readonly Directive[];
-  /** The block that it belongs to; absent at the root. */
+  /** The block in which the line belongs. It is absent if the line belongs at the top level. */
   readonly owner?: Directive;
 }
 
@@ -76,8 +77,9 @@ interface OpenBlock {
 }
 
 /**
- * Where } are missing, by the keywords: a line that its block does not know, and a block around that one does, comes after the
- * end of its block. Nothing if all blocks are closed, or if the keywords do not explain the braces.
+ * Finds the places where closing braces are missing. A brace is missing before a line whose keyword is invalid in the
+ * current block but valid in a surrounding block. Returns an empty list if all blocks are closed, or if the keywords do
+ * not explain the unbalanced braces.
  */
 export function missingCloses(statements: readonly Statement[]): readonly MissingClose[] {
   if (!statements.some(isUnclosed)) return [];
@@ -106,8 +108,9 @@ export function missingCloses(statements: readonly Statement[]): readonly Missin
 }
 
 /**
- * The block of the root that a } has closed too early, given the place of a } that closes nothing: before it are lines that
- * the root does not know, and before them a block that does.
+ * Finds the top-level block that was closed too early, given the index of an unmatched closing brace. The function
+ * searches backwards from the brace, past the lines that are invalid at the top level. It returns the block before
+ * those lines if their first keyword is valid in that block.
  */
 export function closedTooEarly(statements: readonly Statement[], place: number): Directive | undefined {
   let next: Directive | undefined;
@@ -128,12 +131,12 @@ function isUnclosed(statement: Statement): boolean {
   return statement.kind !== 'stray-close' && statement.block !== undefined && !statement.block.close;
 }
 
-/** All directives of a text, also those in blocks. */
+/** Returns all directives of a configuration, including those in nested blocks. */
 export function directivesOf(statements: readonly Statement[]): Directive[] {
   return [...linesOf(statements)].filter((line) => typeof line !== 'string');
 }
 
-/** The lines and braces of a text, one after the other. */
+/** Yields the directives and braces of a configuration in the order of the file. */
 export function* linesOf(statements: readonly Statement[]): Generator<Directive | '{' | '}'> {
   for (const statement of statements) {
     if (statement.kind === 'stray-close') yield '}';

@@ -1,27 +1,27 @@
 import { cut, type EntryKind, factsOf, rowsOf } from './spec.ts';
 
-/** A word with a meaning in an entry. */
+/** An option word of a list entry, such as `dev` in an entry of virtual_ipaddress. */
 export interface EntryToken {
-  /** Its spellings. */
+  /** All spellings of the option. */
   readonly words: readonly string[];
-  /** With its argument, as a manual would write it: `brd|broadcast <ADDR> | + | -`. */
+  /** The syntax of the option and its argument, in the style of a manual page: `dev|oif <IFNAME>`. */
   readonly shape: string;
   readonly default?: string;
   readonly since?: string;
   readonly meaning: string;
 }
 
-/** What one line of an entry block may hold. */
+/** The syntax of one entry in a list block, such as virtual_ipaddress or virtual_routes. */
 export interface EntryShape {
-  /** The whole entry, as a manual would write it. */
+  /** The syntax of the whole entry, in the style of a manual page. */
   readonly form: string;
   readonly tokens: readonly EntryToken[];
-  /** What Keepalived does with any other word. */
+  /** Describes how Keepalived treats a word that is not one of the options. */
   readonly unknownWord: string;
   readonly notes?: string;
 }
 
-/** Reads rows such as `dev|oif <IFNAME>: the interface | since: 2.0.0`, one for each word. */
+/** Parses a table with one row for each option, such as `dev|oif <IFNAME>: the interface | since: 2.0.0`. */
 function tokens([text = '']: TemplateStringsArray): readonly EntryToken[] {
   return rowsOf(text).map((row) => {
     const [shape, rest = ''] = cut(row, ': ');
@@ -30,11 +30,11 @@ function tokens([text = '']: TemplateStringsArray): readonly EntryToken[] {
   });
 }
 
-/** By their numbers, from 1 on. */
+/** The names of the route types, in the order of their kernel numbers. The first has the number 1. */
 export const routeTypes =
   'unicast local broadcast anycast multicast blackhole unreachable prohibit throw nat xresolve'.split(' ');
 
-/** What an entry of each kind may hold. */
+/** The syntax of each kind of list entry. */
 export const entryShapes: Readonly<Record<EntryKind, EntryShape>> = {
   address: {
     form: '<ADDR>[/<PREFIX>] [OPTION]...',
@@ -208,7 +208,7 @@ IOCTL: read the link state from the interface flags
   },
 };
 
-/** What a shape says of a word, under any of its spellings; undefined when the word is no token of it. */
+/** Returns the option that has `word` as one of its spellings, or undefined if the entry has no such option. */
 export function findToken(shape: EntryShape, word: string): EntryToken | undefined {
   return shape.tokens.find(({ words }) => words.includes(word));
 }
@@ -217,8 +217,9 @@ const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The weights of a track entry. Keepalived accepts numbers up to `taken`, on either side of 0, and uses the nearest valid
- * weight. Out of range the entry stays, with the weight of the definition (measured with 2.2.7 and 2.4.3).
+ * The valid weights for each kind of track entry. Keepalived accepts numbers from `-taken` to `taken`, and uses the
+ * nearest weight between `min` and `max`. For any other number, it keeps the entry and uses the weight from the
+ * object's definition (measured with 2.2.7 and 2.4.3).
  */
 export const trackWeights = {
   track_interface: scriptWeights,
@@ -230,7 +231,7 @@ export const trackWeights = {
 
 export type TrackKeyword = keyof typeof trackWeights;
 
-/** Whether a keyword heads a list of tracked objects. */
+/** True if the keyword opens a list of tracked objects, as track_script does. */
 export function isTrackKeyword(keyword: string): keyword is TrackKeyword {
   return Object.hasOwn(trackWeights, keyword);
 }

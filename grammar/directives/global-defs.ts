@@ -1,6 +1,6 @@
 import { keywords } from './spec.ts';
 
-/** Who is notified of changes, and how: mail, FIFOs, scripts, SNMP, D-Bus. */
+/** The global keywords that configure notifications: mail, FIFOs, scripts, SNMP and D-Bus. */
 const notificationKeywords = keywords`
 router_id <STRING> | string | <=1.2.1 | Identifies the node in mail subjects and in SNMP. It has no effect on
     VRRP. | minArgs: 0 | default: host name
@@ -76,7 +76,7 @@ dbus_no_interface_name <NAME> | string | 2.3.0 | Name used on D-Bus for instance
   | default: none
 `;
 
-/** Defaults for all instances, and what VRRP does on the wire. */
+/** The global keywords that set defaults for all VRRP instances and control the VRRP packets. */
 const vrrpDefaultKeywords = keywords`
 dynamic_interfaces [allow_if_changes] | flag | 2.0.0 | Accept interfaces that do not exist yet. Without this,
     Keepalived exits if VRRP uses an unknown interface.
@@ -142,7 +142,7 @@ nftables_ifindex | flag | 2.0.11 | Match interfaces by index instead of by name 
 nftables_counters | flag | 2.0.11 | Add counters to nftables rules.
 `;
 
-/** Defaults for IPVS, the kernel load balancer. */
+/** The global keywords for IPVS, the kernel's load balancer. */
 const lvsKeywords = keywords`
 lvs_timeouts [tcp N] [tcpfin N] [udp N] | tokens | 1.2.24 | Timeouts of IPVS connections.
   | default: kernel | limits: 0..2678400
@@ -164,7 +164,7 @@ nftables_ipvs_start_fwmark <UINT> | uint | 2.2.2 | First fwmark to allocate for 
   | default: 1000 | limits: 1..4294967295
 `;
 
-/** How Keepalived and its children run: titles, scheduling, memory, buffers. */
+/** The global keywords that set the titles, scheduling, memory and buffers of Keepalived's processes. */
 const processKeywords = keywords`
 process_names | flag | 2.0.16 | Name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd.
 process_name <NAME> | string | 2.0.16 | Process title of the parent process. | default: none
@@ -240,7 +240,7 @@ vrrp_rx_bufs_multiplier <UINT> | uint | 2.0.3 | Factor for the size that vrrp_rx
   | minArgs: 0 | default: 3 | limits: 1..
 `;
 
-/** Which files Keepalived reads and writes, and reloads. */
+/** The global keywords for reloads and for the files that Keepalived reads and writes. */
 const fileKeywords = keywords`
 umask <NUMBER> or bit names joined by a vertical bar | bits | 2.0.9 | File mode creation mask (umask) of
     Keepalived. | default: 0177

@@ -9,8 +9,8 @@ export { rootTable };
 const indexes = new WeakMap<DirectiveTable, ReadonlyMap<string, DirectiveSpec>>();
 
 /**
- * What a table says of a keyword, or undefined when Keepalived of this release does not know the keyword in that block.
- * Without a release: of any keyword that some release knows.
+ * Returns the table row of a keyword, or undefined if the given release does not support the keyword in this block. If
+ * no release is given, keywords of all releases are found.
  */
 export function lookUp(table: DirectiveTable, keyword: string, release?: Release): DirectiveSpec | undefined {
   let index = indexes.get(table);
@@ -22,7 +22,7 @@ export function lookUp(table: DirectiveTable, keyword: string, release?: Release
   return spec && (release === undefined || isKnownTo(release, spec)) ? spec : undefined;
 }
 
-/** Whether a release knows something that was added in one release and maybe removed after another. */
+/** True if the release supports a keyword or option, given the first and last releases that have it. */
 export function isKnownTo(
   release: Release,
   { since, until }: { readonly since?: string; readonly until?: Release },
@@ -32,25 +32,31 @@ export function isKnownTo(
   return first === undefined ? since === undefined || since.startsWith('<=') : isAtLeast(release, first);
 }
 
-/** The release that `since` names; undefined where that is older than all, or not released yet. */
+/**
+ * Returns the release that a `since` value names. Returns undefined if the value is only a bound, such as `<=1.2.1` or
+ * `>2.4.3`.
+ */
 export function firstRelease(since: string | undefined): Release | undefined {
   return since === undefined || /^[<>]/.test(since) ? undefined : (since as Release);
 }
 
-/** The numbers that Keepalived takes for a keyword, in its own unit; what its 32-bit readers hold where the row says nothing. */
+/**
+ * Returns the lowest and highest number that Keepalived accepts for a keyword, in the keyword's unit. If the table row
+ * has no limits, the limits of a 32-bit integer apply.
+ */
 export function limitsOf({ type, limits }: DirectiveSpec): readonly [low: number, high: number] {
   const [least, greatest] = type === 'int' ? [-2_147_483_648, 2_147_483_647] : [0, 4_294_967_295];
   const [low = least, high = greatest] = limits ?? [];
   return [low, high];
 }
 
-/** A keyword with the keywords of the blocks around it, outermost first, itself last. */
+/** A keyword and its path. The path lists the surrounding blocks, outermost first, and ends with the keyword. */
 export interface PlacedKeyword {
   readonly path: readonly string[];
   readonly spec: DirectiveSpec;
 }
 
-/** Every keyword of the language, in the order of its tables. */
+/** Returns every keyword of keepalived.conf with its path, in the order of the keyword tables. */
 export function placedKeywords(table = rootTable, block: readonly string[] = []): PlacedKeyword[] {
   return table.flatMap((spec) => {
     const path = [...block, spec.keyword];
@@ -58,14 +64,17 @@ export function placedKeywords(table = rootTable, block: readonly string[] = [])
   });
 }
 
-/** Names that Keepalived's manual prints and its parser never knew, with the names that it does know. */
+/** Maps the keywords that Keepalived's manual misspells to the keywords that Keepalived really accepts. */
 const misprintedKeywords: Readonly<Record<string, string>> = {
   state_file_location: 'state_dump_file',
   stats_file_location: 'stats_dump_file',
   json_file_location: 'json_dump_file',
 };
 
-/** Things with one name in one block and another in the next. Settings with vrrp_ before one of the names are not listed. */
+/**
+ * Pairs of keywords that name the same feature in different blocks. Pairs that differ only by the prefix vrrp_ are not
+ * listed.
+ */
 const namesByBlock: readonly (readonly [string, string])[] = [
   ['vrrp_script', 'track_script'],
   ['vrrp_track_process', 'track_process'],
@@ -77,8 +86,9 @@ const namesByBlock: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * What a keyword of another release or block is called in this one; undefined where it has no other name here. Whether words
- * follow it tells the definition of a check from the list that tracks it.
+ * Returns the keyword that this block and release use for a feature that is called `word` in another block or release.
+ * Returns undefined if there is none. `hasWords` is true if the line has arguments. That distinguishes the definition
+ * of a check from the list that tracks it.
  */
 export function nameHere(
   word: string,
@@ -91,7 +101,7 @@ export function nameHere(
   const renamed = known.find(({ keyword, aliasOf = keyword }) => aliasOf === thing);
   if (renamed) return renamed.keyword;
   const listed = namesByBlock.flatMap((names) => (names.includes(word) ? names : []));
-  // vrrp_priority is that of a process.
+  // vrrp_priority sets the priority of a process, so it is not another name for the priority of an instance.
   const prefixed = /^(?:vrrp_)?priority$/.test(word) ? [] : [`vrrp_${word}`, word.replace(/^vrrp_/, '')];
   return known.find(({ keyword, body, args }) =>
     body === 'nothing'
@@ -101,9 +111,10 @@ export function nameHere(
 }
 
 /**
- * The keyword of a block that was probably meant by a word the block does not know; undefined if none is near. With a
- * release, one that it knows.
- * Near is: equal but for case and dashes, or up to two edits away (one in a word of up to three letters).
+ * Suggests the keyword that the user probably meant by an unknown word, or returns undefined if no keyword of the block
+ * is similar. If a release is given, only its keywords are suggested.
+ * A keyword is similar if it differs by at most two edits, ignoring case and dashes. A word of up to three letters may
+ * differ by only one edit.
  */
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
   const meant = entryIn(misprintedKeywords, word);
@@ -115,9 +126,10 @@ export function suggestKeyword(word: string, table: DirectiveTable, release?: Re
 let everywhere: readonly PlacedKeyword[] | undefined;
 
 /**
- * The blocks that know a word that is in the wrong one, in the order of the tables: `vrrp_instance`,
- * `virtual_server/real_server`; empty for the top level.
- * If no block knows the word, those of the keyword that is nearest to it; none if no keyword is near.
+ * Returns the blocks in which a misplaced keyword is valid, as paths such as `virtual_server/real_server`. The path of
+ * the top level is an empty string.
+ * If the word is not a keyword of any block, the function returns the blocks of the most similar keyword. It returns an
+ * empty list if no keyword is similar.
  */
 export function suggestElsewhere(word: string, release?: Release) {
   everywhere ??= placedKeywords();
@@ -135,11 +147,11 @@ export function suggestElsewhere(word: string, release?: Release) {
   return near ? homesOf(near.keyword) : [];
 }
 
-/** The one of some names that a misspelt one was probably meant to be; undefined if none is near. */
+/** Returns the name that a misspelt word most likely stands for, or undefined if there is no clear match. */
 export function similarWord(word: string, names: readonly string[]): string | undefined {
   const limit = Math.min(2, Math.floor(word.length / 3));
   const letters = (text: string) => fold(text).replace(/\d+/g, '');
-  // chk1 and chk2 are two names, not one and its misspelling.
+  // Names that differ only in their digits, such as chk1 and chk2, do not count as misspellings of each other.
   const candidates = names.filter((name) => !/\d/.test(word + name) || letters(name) !== letters(word));
   const distances = candidates.map((name) => ({
     name,
@@ -158,7 +170,7 @@ function nearest(word: string, candidates: readonly DirectiveSpec[]): DirectiveS
   for (const spec of candidates) {
     const distance = editDistance(folded, fold(spec.keyword), bestDistance);
     const closer = distance < bestDistance;
-    // An old spelling yields to a current one at the same distance.
+    // If two keywords are equally similar, a current keyword is preferred to a deprecated one.
     if (closer || (distance === bestDistance && best?.deprecated && !spec.deprecated)) {
       best = spec;
       bestDistance = distance;
@@ -171,7 +183,10 @@ function fold(word: string): string {
   return word.toLowerCase().replaceAll('-', '_');
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours between two words; `limit + 1` if more than `limit`. */
+/**
+ * Counts the edits that turn one word into another. An edit inserts, deletes or replaces a character, or swaps two
+ * adjacent characters. Returns `limit + 1` if more than `limit` edits are needed.
+ */
 function editDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1;
   let beforeLast: number[] = [];
@@ -195,21 +210,21 @@ function editDistance(a: string, b: string, limit: number): number {
   return Math.min(last[b.length] ?? 0, limit + 1);
 }
 
-/** The keyword with its arguments and braces, as a manual would write it: `vrrp_instance <NAME> { … }`. */
+/** Describes the syntax of a keyword in the style of a manual page: `vrrp_instance <NAME> { … }`. */
 export function shapeInWords({ keyword, args, body }: DirectiveSpec): string {
   return [keyword, args, body === 'nothing' ? undefined : '{ … }']
     .filter((part) => part !== undefined)
     .join(' ');
 }
 
-/** The limits of a value: `1..255`, `at least 1; 0 becomes 1`. Undefined if there are none. */
+/** Describes the valid values of a keyword, such as `1..255`. Returns undefined if there are no limits. */
 export function rangeInWords({ limits, range }: DirectiveSpec): string | undefined {
   const numbers =
     limits && (limits[1] === undefined ? `at least ${limits[0]}` : `${limits[0]}..${limits[1]}`);
   return [numbers, range].filter((part) => part !== undefined).join('; ') || undefined;
 }
 
-/** What Keepalived does if the keyword appears twice. */
+/** Describes what Keepalived does if the keyword appears twice. */
 export function repeatInWords({ repeat, body }: DirectiveSpec): string {
   if (repeat === 'adds-up') return body === 'block' ? 'each block is used' : 'all of them are used';
   return repeat === 'last-wins'
@@ -217,13 +232,13 @@ export function repeatInWords({ repeat, body }: DirectiveSpec): string {
     : 'the first one is used; Keepalived logs the others';
 }
 
-/** What Keepalived does if no word follows. Undefined if none is needed. */
+/** Describes what Keepalived does if the keyword has no value. Returns undefined if no value is needed. */
 export function missingWordInWords({ args, minArgs }: DirectiveSpec): string | undefined {
   if (minArgs > 0) return 'Keepalived exits';
   return args?.startsWith('<') ? 'Keepalived logs the line and ignores it' : undefined;
 }
 
-/** The releases that know it. */
+/** Describes which releases of Keepalived support a keyword. */
 export function releasesInWords({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
@@ -233,7 +248,7 @@ export function releasesInWords({ since, until }: Pick<DirectiveSpec, 'since' | 
   return until === undefined ? `since ${from}` : `from ${from} to ${until}`;
 }
 
-/** What a word of an entry means, with its default and its release. */
+/** Describes an option of a list entry: its meaning, its default and the release that introduced it. */
 export function tokenInWords({ meaning, default: standard, since }: EntryToken): string {
   const facts = [standard && `default: ${standard}`, since && `since ${since}`].filter(Boolean);
   return facts.length === 0 ? meaning : `${meaning} (${facts.join('; ')})`;

@@ -24,7 +24,7 @@ group | words | 2.0.3 | The instances in the track_group. At least one is requir
   | notes: only one group block is allowed; every word is an instance name
 `;
 
-/** Everything that may be outside a block. */
+/** The keywords that are valid at the top level of keepalived.conf. */
 export const rootTable = keywords`
 linkbeat_use_polling | flag | <=1.2.1 | Poll link state (MII/ETHTOOL/IOCTL) on every VRRP interface instead of
   relying on netlink events.

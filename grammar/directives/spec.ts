@@ -1,6 +1,6 @@
 import type { Release } from '../source/release.ts';
 
-/** The shape of a directive's argument, which decides how its value is read. */
+/** The type of a directive's argument, which decides how the value is parsed. */
 export type ArgumentType = (typeof argumentTypes)[number];
 
 export const argumentTypes = [
@@ -31,12 +31,15 @@ export const argumentTypes = [
 ] as const;
 
 /**
- * What follows a keyword's line. `block`: keywords in braces. `entries`: one entry a line in braces.
- * `words`: words in braces, line breaks do not matter. `nothing`: no braces.
+ * The kind of content in the braces after a keyword:
+ * - `block`: more keywords
+ * - `entries`: one list entry per line
+ * - `words`: a list of words, in which line breaks do not matter
+ * - `nothing`: the keyword has no braces
  */
 export type Body = 'block' | 'entries' | 'words' | 'nothing';
 
-/** The shapes of entries in braces; `entries.ts` tells what each may hold. */
+/** The kinds of list entries. `entries.ts` defines the syntax of each kind. */
 export type EntryKind =
   | 'address'
   | 'route'
@@ -47,45 +50,51 @@ export type EntryKind =
   | 'linkbeat'
   | 'interface-delay';
 
-/** What a repeat does: the last wins (Keepalived's habit), the first wins with a message, or they add up. */
+/** How Keepalived treats a repeated keyword: it uses the last line (the usual case), the first line, or all. */
 type Repeat = 'last-wins' | 'first-wins' | 'adds-up';
 
-/** One keyword of keepalived.conf in one block. The tables of these are what the whole program knows of the language. */
+/**
+ * Describes one keyword of keepalived.conf in one block. The rest of the program takes the syntax of keepalived.conf
+ * from tables of these rows.
+ */
 export interface DirectiveSpec {
   readonly keyword: string;
   readonly body: Body;
   readonly type: ArgumentType;
-  /** The arguments as a manual would write them: `<UINT>`, `[BOOL]`. */
+  /** The syntax of the arguments, in the style of a manual page: `<UINT>`, `[BOOL]`. */
   readonly args?: string;
   /**
-   * At least this many words must follow, or Keepalived exits. Where `args` begins with `<` and this is 0, Keepalived
-   * reports that the word is missing, ignores the line and runs (measured with 2.2.7).
+   * Keepalived exits if the keyword has fewer arguments than this. The number can be 0 although `args` shows a required
+   * argument. Keepalived then logs the missing argument, ignores the line and keeps running (measured with 2.2.7).
    */
   readonly minArgs: number;
   readonly default?: string;
-  /** The least and, where there is one, the greatest number that Keepalived takes, in the unit of `type`. */
+  /** The lowest number that Keepalived accepts and, if there is one, the highest. The unit is that of `type`. */
   readonly limits?: readonly [low: number, high?: number];
-  /** Further limits of its value, in words. */
+  /** A description of any limits on the value that `limits` cannot express. */
   readonly range?: string;
   readonly repeat: Repeat;
-  /** First release that knows it; `<=1.2.1` is the oldest looked at, `>2.4.3` is not yet released. */
+  /**
+   * The first release with this keyword. `<=1.2.1` means the oldest release examined, and `>2.4.3` means that the
+   * keyword is not released yet.
+   */
   readonly since: string;
-  /** Last release that knows it; absent where the newest one does. */
+  /** The last release with this keyword. It is absent if the newest release still has the keyword. */
   readonly until?: Release;
   readonly deprecated?: true;
-  /** The keyword it is another spelling of. */
+  /** The main keyword, if this keyword is only an alternative spelling. */
   readonly aliasOf?: string;
   readonly notes?: string;
   readonly meaning: string;
-  /** The keywords of its block, when `body` is `block`. */
+  /** The keywords that are valid inside the block, if `body` is `block`. */
   readonly children?: DirectiveTable;
-  /** The shape of its lines, when `body` is `entries`. */
+  /** The kind of the list entries, if `body` is `entries`. */
   readonly entry?: EntryKind;
 }
 
 export type DirectiveTable = readonly DirectiveSpec[];
 
-/** What keywords of a type have where their row does not say otherwise. */
+/** The default properties of a keyword, by argument type. A table row can override them. */
 const usual: Readonly<Record<string, Partial<DirectiveSpec>>> = {
   flag: { default: 'off' },
   bool: { args: '[BOOL]', default: 'false' },
@@ -93,14 +102,15 @@ const usual: Readonly<Record<string, Partial<DirectiveSpec>>> = {
 };
 
 /**
- * Reads rows such as these, one for each keyword; a line that begins with a space continues the row before it:
+ * Parses a table with one row for each keyword. An indented line continues the previous row:
  *
- *     priority <UINT> | uint | <=1.2.1 | Base priority; the highest wins the election.
+ *     priority <UINT> | uint | <=1.2.1 | Base priority. The highest priority wins the election.
  *       | default: 100 | limits: 1..255
  *
- * The cells are the keyword with its arguments, their type, the first release, the meaning, and what else `DirectiveSpec`
- * has, by its name. Instead of a type a keyword with braces has `block`, `entries of` and their kind, or `words`.
- * One argument is needed unless they begin with a square bracket. A table alone on a line is included in this one.
+ * The first four cells are the keyword with its arguments, the argument type, the first release and the meaning.
+ * Further cells set other fields of `DirectiveSpec` by name. A keyword with braces has `block`, `entries of KIND` or
+ * `words` in place of the type. One argument is required unless the arguments begin with a square bracket. A line
+ * that consists of an interpolated table includes the rows of that table.
  */
 export function keywords(
   strings: TemplateStringsArray,
@@ -130,12 +140,12 @@ export function keywords(
   });
 }
 
-/** The rows of a table in a text. */
+/** Splits the text of a table into rows. An indented line continues the previous row. */
 export function rowsOf(text: string): string[] {
   return text.trim().replace(/\n +/g, ' ').split('\n');
 }
 
-/** What cells say by name: `limits: 1..255`, `deprecated`. */
+/** Parses the named cells of a table row, such as `limits: 1..255` and `deprecated`, into an object. */
 export function factsOf(cells: readonly string[]): Record<string, unknown> {
   const facts = cells.map((cell) => {
     const [name, value = ''] = cut(cell, ': ');

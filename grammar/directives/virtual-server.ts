@@ -1,6 +1,6 @@
 import { type DirectiveTable, keywords } from './spec.ts';
 
-/** Where a checker connects to, and from where. All checkers with a connection share these. */
+/** The keywords for the destination and source of a health check. All checks that use the network have them. */
 const connectionKeywords = keywords`
 connect_ip <ADDR> | addr | 1.2.13 | Address to check. | default: the address of the real server
 connect_port <UINT> | uint | <=1.2.1 | Port to check. | default: the port of the real server
@@ -14,7 +14,7 @@ connect_timeout <DECIMAL> | timer seconds | <=1.2.1 | Time allowed to connect. |
 fwmark <UINT> | uint | 1.2.13 | Firewall mark of the check's packets. | default: 0
 `;
 
-/** How often a checker checks. All but FILE_CHECK and BFD_CHECK share these. */
+/** The keywords for the timing and retries of a health check. FILE_CHECK and BFD_CHECK do not have them. */
 const repetitionKeywords = keywords`
 retry <UINT> | uint | 1.3.7 | Retries before the server is considered failed.
   | default: from the real server, otherwise 1 (0 for MISC_CHECK, 3 for DNS_CHECK)
@@ -30,8 +30,8 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
 `;
 
 /**
- * Both for a checker that has them since another release than most: `releases` has the keywords added in a release,
- * `since` is for all others.
+ * Returns the connection and timing keywords for a health check that got some of them in other releases than most
+ * checks did. `releases` lists the keywords that each release added. `since` is the release for all other keywords.
  */
 function checkerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
   const own = Object.entries(releases);
@@ -114,7 +114,7 @@ regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | m
   | default: the default of PCRE2
 `;
 
-/** HTTP_GET { } and SSL_GET { }; they had delay_before_retry before the others. */
+/** The keywords that HTTP_GET and SSL_GET share. These two checks had delay_before_retry before most others. */
 const httpKeywords = keywords`
 ${checkerKeywords({ '<=1.2.1': 'delay_before_retry' })}
 nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry
@@ -125,13 +125,13 @@ sni_name [NAME] | string | >2.4.3 | Name to send as SNI; turns SNI on. | default
 fast_recovery | bool | 2.0.17 | On recovery test only the url that failed.
 `;
 
-/** Of SSL_GET and of its url */
+/** The keyword tls_compliant is valid in SSL_GET and in the url blocks of SSL_GET. */
 const tlsCompliant = keywords`
 tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standard says. | notes: SSL_GET only
 `;
 const ofChecker = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
 
-/** HTTP_GET { } or SSL_GET { }, with what it has of its own, and its url. */
+/** Builds the keyword table of HTTP_GET or SSL_GET from the extra keywords of the check and of its url block. */
 const requestKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => keywords`
 ${httpKeywords}
 ${own}
@@ -139,7 +139,7 @@ url | block | <=1.2.1 | A request and the answer that is expected. | notes: at l
   | children: ${[...urlKeywords, ...ofUrl]}
 `;
 
-/** The checks of a real_server. */
+/** The health checks that a real_server can have. */
 const checks = keywords`
 MISC_CHECK | block | <=1.2.1 | Health check that runs a command. | children: ${miscCheckKeywords}
 SMTP_CHECK | block | <=1.2.1 | Health check that opens an SMTP session. | children: ${smtpCheckKeywords}

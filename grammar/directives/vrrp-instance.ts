@@ -109,7 +109,7 @@ vrrp | flag | 2.0.0 | Send events to VRRP only (unless checker is given too). | 
 checker | flag | 2.0.0 | Send events to checkers only (unless vrrp is given too). | default: both processes
 `;
 
-/** Who becomes master, and when. */
+/** The instance keywords that decide which node becomes master, and when. */
 const electionKeywords = keywords`
 state MASTER / BACKUP | enum | <=1.2.1 | Initial state. The priorities decide the election. MASTER only
     disables nopreempt and preempt_delay. | default: BACKUP (MASTER if priority 255)
@@ -183,7 +183,7 @@ mode enforce / permissive / receive-only | enum | 2.4.0 | How strictly the exten
   | default: enforce | notes: strict mode requires enforce
 `;
 
-/** How adverts travel: interface, addresses, virtual MAC, authentication. */
+/** The instance keywords that control how adverts are sent: interface, addresses, virtual MAC, authentication. */
 const transportKeywords = keywords`
 interface <IFNAME> | string | <=1.2.1 | Interface on which adverts are sent. By default, it also holds the
     VIPs and is tracked. | default: none; required, except for unicast with unicast_src_ip
@@ -234,7 +234,7 @@ auth_hmac | block | 2.4.0 | HMAC extension of adverts. | notes: replaces authent
   | children: ${authHmacKeywords}
 `;
 
-/** What the master holds, and how it announces it. */
+/** The instance keywords for the master's VIPs, routes and rules, and for gratuitous ARP. */
 const addressKeywords = keywords`
 virtual_ipaddress | entries of address | <=1.2.1 | Virtual IP addresses (VIPs) that the master holds and lists
     in its adverts. The first one sets the address family.
@@ -269,7 +269,7 @@ lvs_sync_daemon_interface <IFNAME> | string | <=1.2.1 | Bind the IPVS sync daemo
   | default: none | repeat: first-wins | deprecated | notes: the global lvs_sync_daemon replaces it
 `;
 
-/** Who is told when the instance changes state. */
+/** The instance keywords that configure notifications about state changes. */
 const stateNotificationKeywords = keywords`
 notify_backup | script | <=1.2.1 | Command run on entering BACKUP.
 notify_master | script | <=1.2.1 | Command run on entering MASTER.

@@ -12,9 +12,9 @@ import {
 } from './logical-text.ts';
 
 interface DefinitionScope {
-  /** By name, their lines: one, or several of which each but the last ended in a backslash. */
+  /** The lines of each `$NAME=` definition, by name. Only a multi-line definition has more than one line. */
   readonly definitions: ReadonlyMap<string, readonly string[]>;
-  /** Which standard names there are. */
+  /** The release of Keepalived, which decides which built-in definitions exist. */
   readonly release: Release;
   /** The node's config-id, the value of `${_INSTANCE}`. */
   readonly configId: string;
@@ -23,27 +23,27 @@ interface DefinitionScope {
 }
 
 interface Substituted {
-  /** The line with every single-line definition written out. */
+  /** The line with all single-line definitions expanded. */
   readonly line: MappedText;
-  /** The lines of a multi-line definition at the end; they are read after `line`, each by itself. */
+  /** The remaining lines of a multi-line definition that is used at the end of the line. They are read next. */
   readonly following: readonly MappedText[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
 const definitionLine = /^\$([A-Za-z_][A-Za-z0-9_]*)=[ \t]*(.*)$/s;
-// $NAME is replaced only before space, comma, closing parenthesis or the end; ${NAME} anywhere.
+// Keepalived replaces ${NAME} anywhere, but $NAME only before a space, a comma, a `)` or the end of the line.
 const use = /\$(?:\{([A-Za-z_][A-Za-z0-9_]*)((?:[ \t]+-?\w+)*)\}|([A-Za-z_][A-Za-z0-9_]*)(?=[ \t,)]|$))/;
 const unrecognisedUse = /\$([A-Za-z_][A-Za-z0-9_]*)(?![A-Za-z0-9_ \t,)]|$)/;
 
-/** The definition that a line makes, or nothing if it makes none. */
+/** Parses a `$NAME=value` line. Returns undefined if the line is not a definition. */
 export function definitionOf(line: string): { name: string; value: string } | undefined {
   const match = definitionLine.exec(line);
   return match?.[1] === undefined ? undefined : { name: match[1], value: match[2] ?? '' };
 }
 
 /**
- * Writes out the definitions that a line uses, again and again until none is left, as Keepalived does at the time of use.
- * Undefined names stay as they are.
+ * Expands the definitions that a line uses, and repeats this until none is left, as Keepalived does. Undefined names
+ * stay unchanged.
  */
 export function substitute(line: MappedText, scope: DefinitionScope): Substituted {
   const diagnostics: Diagnostic[] = [];
@@ -86,7 +86,7 @@ export function substitute(line: MappedText, scope: DefinitionScope): Substitute
   return { line: current, following: [], diagnostics };
 }
 
-/** The built-in definitions: their first releases and their values. */
+/** The built-in definitions. Each has the release that introduced it and a function that computes its value. */
 const standardNames: Readonly<
   Record<string, [Release, (scope: DefinitionScope, parameters: string) => string]>
 > = {
@@ -130,7 +130,7 @@ function replacementFor(
   return [value];
 }
 
-/** The error for a line whose definitions lead into a cycle. Undefined if there is no cycle. */
+/** Returns an error if a definition that the line uses refers to itself, and undefined otherwise. */
 export function selfReference(
   line: string,
   definitions: DefinitionScope['definitions'],
@@ -146,7 +146,7 @@ export function selfReference(
   });
 }
 
-/** Returns a definition that the line uses, directly or through others, and that contains itself. */
+/** Returns the name of a self-referencing definition that the line uses, directly or through other definitions. */
 function findCycle(line: string, definitions: DefinitionScope['definitions']): string | undefined {
   const everyUse = new RegExp(use, 'g');
   const namesIn = (texts: readonly string[]) =>
@@ -196,7 +196,7 @@ function notSubstituted(name: string, at: Span): Diagnostic {
   });
 }
 
-/** The definitions of a round. */
+/** The variables and values for one round (iteration) of a `~SEQ` or `~LST` loop. */
 export type Round = readonly { readonly name: string; readonly value: string }[];
 
 export function isSequence(line: string): boolean {
@@ -204,8 +204,8 @@ export function isSequence(line: string): boolean {
 }
 
 /**
- * Reads the head of a `~SEQ(VAR, …)`, `~SEQx(VAR, …)` or `~LST(VAR, …)` line: its text, which starts at an offset in the line,
- * is read once for each round. Returns the reason when Keepalived would report and drop the line.
+ * Parses the loop header of a `~SEQ(VAR, …)`, `~SEQx(VAR, …)` or `~LST(VAR, …)` line. Returns the rounds of the loop
+ * and the offset of the text to repeat. If Keepalived would drop the line, returns the reason as a string.
  */
 export function parseSequence(line: string) {
   const head = /^~(SEQx?|LST)[ \t]*\(/.exec(line);
@@ -233,7 +233,7 @@ function numberRounds(parameters: string, hexadecimal: boolean): Round[] | strin
   if (hexadecimal && (start < 0 || end < 0)) return '~SEQx accepts no negative numbers';
   const rounds: Round[] = [];
   for (let value = start; step > 0 ? value <= end : value >= end; value += step) {
-    // The reader stops at so many.
+    // The reader refuses a longer sequence anyway, so more rounds are not needed.
     if (rounds.length > limits.expandedLines) break;
     rounds.push([{ name, value: hexadecimal ? value.toString(16) : String(value) }]);
   }
@@ -254,7 +254,7 @@ function listRounds(parameters: string): Round[] | string {
   return rounds;
 }
 
-/** Cuts at the commas outside braces; undefined if a brace is in the wrong place. An item may be empty. */
+/** Splits a list at the commas outside braces. Items may be empty. Returns undefined if a brace is misplaced. */
 function splitItems(parameters: string): string[] | undefined {
   const items: string[] = [];
   let rest = parameters;
@@ -273,7 +273,7 @@ function membersOf(item: string): string[] {
   return inner === undefined ? [item] : inner.split(',').map((member) => member.trim());
 }
 
-/** Decimal, 0x… or 0… (octal), as C's strtol with base 0; nothing at all is 0. */
+/** Parses a decimal, hexadecimal or octal number, like C's strtol with base 0. An empty string gives 0. */
 function parseInteger(text: string): number | undefined {
   if (text === '') return 0;
   const match = /^([+-]?)(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9][0-9]*)$/.exec(text);
@@ -283,10 +283,10 @@ function parseInteger(text: string): number | undefined {
   return match[1] === '-' ? -value : value;
 }
 
-/** A pattern such as `{a,b}{a,b}…` doubles with each pair: no real one comes near this. */
+/** Limits brace expansion, because each `{a,b}` doubles the number of results. Real patterns stay far below it. */
 const bracesLimit = 1024;
 
-/** `a{b,c}d` → `abd`, `acd`. Braces without a partner are literal, as in glibc. */
+/** Expands `a{b,c}d` to `abd` and `acd`. Unmatched braces are literal characters, as in glibc. */
 export function expandBraces(pattern: string): string[] {
   const done: string[] = [];
   const open = [pattern];

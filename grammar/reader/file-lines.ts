@@ -13,15 +13,16 @@ import {
 } from './logical-text.ts';
 
 /**
- * Removes the comment and the whitespace at both ends of a line, as Keepalived's `decomment` does: `#` and `!` start a comment
- * anywhere outside double quotes, also inside a word, which is what the remark is about. From 2.0 on `\#` and `\!` lose
- * their backslash and stay, and a backslash at the very end survives; up to 2.3 also that of a comment.
- * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7 and 2.3.4; 2.4.3 by a build.
+ * Removes the comment and the surrounding whitespace from a line, like Keepalived's `decomment`. `#` and `!` start a
+ * comment anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
+ * Since 2.0, `\#` and `\!` are unescaped and kept, and a backslash at the end of the line is kept. Up to 2.3, that
+ * backslash is kept even at the end of a comment.
+ * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7, 2.3.4 and a build of 2.4.3.
  */
 export function stripComment(line: MappedText, release: Release) {
   const { text } = line;
   if (!isAtLeast(release, '1.2.20')) return { line: withoutCommentWord(line) };
-  // Most lines have none of the signs that matter: only their spaces go.
+  // Most lines have no comment sign and no backslash, so they only need to be trimmed.
   if (!/[#!\\]/.test(text)) return { line: trimmed(line) };
   const escapes = isAtLeast(release, '2.0.0');
   const kept: MappedText[] = [];
@@ -45,7 +46,7 @@ export function stripComment(line: MappedText, release: Release) {
   };
 }
 
-/** What there is to say of a comment that starts at an offset: nothing where it starts as people mean it. */
+/** Returns a warning if a comment sign cuts off a password or a word, and undefined for an ordinary comment. */
 function cutRemark(line: MappedText, comment: number): Diagnostic | undefined {
   const [before, after] = [line.text.slice(0, comment), line.text.slice(comment + 1)];
   const startsWord = /(?:^|[ \t])$/.test(before);
@@ -69,7 +70,7 @@ function cutRemark(line: MappedText, comment: number): Diagnostic | undefined {
   });
 }
 
-/** Without the whitespace at both ends. Searched from the end: a search for whitespace is quadratic where there is much. */
+/** Removes spaces and tabs from both ends. A regular expression would need quadratic time for long runs of spaces. */
 function trimmed(line: MappedText): MappedText {
   const { text } = line;
   let [start, end] = [0, text.length];
@@ -78,7 +79,7 @@ function trimmed(line: MappedText): MappedText {
   return sliceMapped(line, start, end);
 }
 
-/** Up to 1.2.19 a comment starts a word, and quotes are words by themselves that protect nothing. */
+/** Removes a comment as releases up to 1.2.19 do: it must start at the beginning of a word, even in quotes. */
 function withoutCommentWord(line: MappedText): MappedText {
   const comment = /(?:^|[ \t\f\v\r"])[#!]/.exec(line.text);
   return trimmed(comment ? sliceMapped(line, 0, comment.index + comment[0].length - 1) : line);
@@ -86,17 +87,17 @@ function withoutCommentWord(line: MappedText): MappedText {
 
 const isBlank = (code: number) => code === 0x20 || code === 0x09;
 
-/** What the braces make of a line. */
+/** The result of splitting a line at a brace. */
 interface BracedLine {
-  /** Lines of the logical text, some maybe empty; each brace of a block is one by itself. */
+  /** The resulting lines of the logical text. Each block brace gets its own line, and some lines may be empty. */
   readonly lines: readonly MappedText[];
-  /** What is left is looked at as a line of its own. */
+  /** The text after the brace, which the reader processes as a new line. */
   readonly rest?: MappedText;
-  /** A form that the release does not take, and where. */
+  /** Syntax in the line that this release does not support, and its position. */
   readonly odd?: { readonly form: FormName; readonly at: MappedText };
 }
 
-/** Cuts a line at its first brace outside quotes, as Keepalived does from 1.4 on. */
+/** Splits a line at its first brace outside quotes, as Keepalived does since 1.4. */
 export function cutAtBrace(line: MappedText): BracedLine {
   const brace = /^(?:[^"{}]+|"[^"]*"?)*/.exec(line.text)?.[0].length ?? 0;
   if (brace === line.text.length) return { lines: [line] };
@@ -105,9 +106,9 @@ export function cutAtBrace(line: MappedText): BracedLine {
 }
 
 /**
- * The braces of a line before 1.4 (measured with 1.2.19, 1.2.24 and 1.3.9): a } closes a block if it is the first word of
- * its line, whatever follows; Keepalived enters a block at its keyword, whether or not there is a {, and assigns the
- * words after the keyword's line to no block.
+ * Splits a line at its braces as releases before 1.4 do (measured with 1.2.19, 1.2.24 and 1.3.9). A } closes a block
+ * only if it is the first word of its line. A block starts at its keyword, with or without a {. Words after the { on
+ * the same line are dropped.
  */
 export function bracesBefore14(line: MappedText): BracedLine {
   const { text } = line;
@@ -116,7 +117,7 @@ export function bracesBefore14(line: MappedText): BracedLine {
     const brace = sliceMapped(line, 0, 1);
     return { lines: [brace], ...(text.length > 1 && { odd: { form: 'closingBrace', at: line } }) };
   }
-  // The first { outside double quotes that is a word by itself.
+  // The opening brace is the first { that is outside double quotes and is a separate word.
   const found = [...text.matchAll(/"[^"]*"?|(?<![^ \t\f\v\r])\{(?![^ \t\f\v\r])/g)];
   const opening = found.find(([word]) => word === '{')?.index ?? -1;
   if (opening >= 0) {
@@ -128,17 +129,17 @@ export function bracesBefore14(line: MappedText): BracedLine {
     const brace = sliceMapped(line, text.length - 1);
     return { lines: [line, brace], odd: { form: 'gluedBrace', at: line } };
   }
-  // The parser would read a } at the end of a line as a brace: in quotes it is a word, as for Keepalived.
+  // These releases read a } at the end of a line as an ordinary word. Quoting it makes our parser do the same.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
   const at = mappedSpan(line, text.length - 1);
   const kept = concatMapped([sliceMapped(line, 0, text.length - 1), expandedText('"}"', at)]);
   return { lines: [kept], odd: { form: 'closingBrace', at: line } };
 }
 
-/** Delivers the lines of one file, each with its place. */
+/** Returns the lines of one file one by one, each with its position. */
 export type FileCursor = ReturnType<typeof cursorOf>;
 
-/** Splits a file into the lines that Keepalived's buffer would hold: at line feeds, and after 1023 bytes. */
+/** Creates a cursor that splits a file into lines as Keepalived does: at line feeds, and when its buffer is full. */
 export function cursorOf(name: string, content: FileContent & { kind: 'text' }, release: Release) {
   const { text } = content;
   const bytes = bufferBytes(release);
@@ -166,9 +167,9 @@ export function cursorOf(name: string, content: FileContent & { kind: 'text' }, 
   return { name, text, next };
 }
 
-/** How many characters of a line fit into Keepalived's buffer. */
+/** Returns how many characters of a line fit into a buffer of `most` bytes. */
 export function fitting(text: string, most: number): number {
-  // A character is at most three bytes per UTF-16 unit, so most lines need no counting.
+  // A UTF-16 code unit needs at most three bytes in UTF-8, so a short line fits without counting.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;
   for (let index = 0; index < text.length; index++) {
@@ -179,12 +180,12 @@ export function fitting(text: string, most: number): number {
   return text.length;
 }
 
-/** From 2.4 on a line that fills the buffer, or holds a NUL, is reported, and what is in the buffer dropped. */
+/** True if the release drops a line that fills its buffer or contains a NUL. Keepalived does so since 2.4. */
 export function dropsBadLines(release: Release): boolean {
   return isAtLeast(release, '2.4.0');
 }
 
-/** How many bytes of a line Keepalived reads at a time. */
+/** Returns how many bytes of a line Keepalived reads at a time. */
 export function bufferBytes(release: Release): number {
   return dropsBadLines(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
@@ -192,8 +193,9 @@ export function bufferBytes(release: Release): number {
 const unknownWord = 'This release treats the line as an unknown keyword and ignores it.';
 
 /**
- * Forms of the language that the line reader learned at some time, and what they are to the releases before. The releases come
- * from the sources of their tags; 2.0.19, 2.1.5 and 2.3.4 were also run.
+ * Syntax features that were added to Keepalived's line reader over time. Each has the release that added it, and a
+ * description of what older releases do instead. The release numbers come from Keepalived's source code, and were
+ * confirmed by running 2.0.19, 2.1.5 and 2.3.4.
  */
 const forms = {
   condition: { name: 'an @id line', since: '1.3.0', before: unknownWord },
@@ -231,7 +233,7 @@ const forms = {
 
 export type FormName = keyof typeof forms;
 
-/** Whether a release's line reader takes a form. */
+/** True if the line reader of the release supports the syntax feature. */
 export function takes(release: Release, form: FormName): boolean {
   return isAtLeast(release, forms[form].since);
 }

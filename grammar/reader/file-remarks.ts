@@ -6,7 +6,7 @@ import { readerFindings } from './findings.ts';
 
 type Text = FileContent & { kind: 'text' };
 
-/** What there is to say of a file before its first line is read. */
+/** Checks a whole file for a wrong encoding, a byte order mark, an overlong line and NUL bytes. */
 export function remarksOn(name: string, content: Text, release: Release): Diagnostic[] {
   const { text } = content;
   const remarks = content.encoding === 'latin1' ? [foreignRemark(name, content)] : [];
@@ -52,14 +52,17 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
   return remarks;
 }
 
-/** The place of one character. */
+/** Returns the line and column of the character at an offset in a file. */
 function placeIn(file: string, text: string, offset: number): Span {
   const before = text.slice(0, offset).split('\n');
   const [line, column] = [before.length, (before.at(-1)?.length ?? 0) + 1];
   return { file, line, column, endLine: line, endColumn: column + 1 };
 }
 
-/** In a comment such a byte does no harm. In a value it becomes another one: the scripts are UTF-8. */
+/**
+ * Reports bytes that are not UTF-8. In a comment they are harmless and get a note. In a value they get a warning,
+ * because the generated scripts are UTF-8 and would contain different bytes.
+ */
 function foreignRemark(name: string, { text, foreignAt = [] }: Text): Diagnostic {
   const inValue = foreignAt.find(
     (offset) => !/[#!]/.test(text.slice(text.lastIndexOf('\n', offset) + 1, offset)),
@@ -79,7 +82,7 @@ function foreignRemark(name: string, { text, foreignAt = [] }: Text): Diagnostic
   });
 }
 
-/** Where the first line begins that does not fit into so many bytes. */
+/** Returns the offset of the first line that is longer than `bytes`, or undefined if there is none. */
 function firstLongLine(text: string, bytes: number): number | undefined {
   for (let start = 0; start < text.length; ) {
     const feed = text.indexOf('\n', start);

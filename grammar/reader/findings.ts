@@ -1,6 +1,6 @@
 import { codesOf, findings } from '../source/diagnostic.ts';
 
-/** What can be said while the text is read, before any keyword is understood. */
+/** The messages of the line reader, which runs before any keyword is interpreted. */
 export const readerFindings = findings({
   unreadableFile: `KP001 error: the configuration file cannot be read
     The main file is missing, is a directory, is not text, has no read permission, or is too large to be a configuration. Keepalived would not start with this file either. Give the path of a keepalived.conf.`,
@@ -58,17 +58,17 @@ export const readerFindings = findings({
     Since 2.4, Keepalived logs an error for a line of more than 1022 bytes. It drops the part that fits into its buffer, and reads the rest as a new line. kp2pcm reads the line in the same way.`,
 });
 
-/** With one of these a file is missing. */
+/** The codes of the messages that report a missing included file. */
 export const missingIncludes = codesOf(readerFindings.includeNotRead, readerFindings.includeMatchesNothing);
 
-/** With one of these it is uncertain whether all files were read, each for its own node. */
+/** The codes of the messages that report an included file that is missing or may belong to another node. */
 export const doubtfulIncludes: ReadonlySet<string> = new Set([
   ...missingIncludes,
   readerFindings.includeFromThisMachine.code,
   readerFindings.includeServesSeveral.code,
 ]);
 
-/** What can be said about the structure of the text. */
+/** The messages of the parser, which are about unbalanced braces and quotes. */
 export const parserFindings = findings({
   strayClose: `KP040 error: there is an extra }
     Keepalived ignores a } that closes nothing, and continues. However, an extra } usually means that a block was closed too early, so that the lines after it belong to another block or to no block. kp2pcm does not guess what was intended. Remove the } or add the missing {.`,

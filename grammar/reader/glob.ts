@@ -2,17 +2,20 @@ import { compareText } from '../source/diagnostic.ts';
 import { entryIn } from '../source/grouped.ts';
 import { expandBraces } from './definitions.ts';
 
-/** What globbing needs to see of a disk. Directories are paths without a final slash, `''` for the root of the tree. */
+/**
+ * The file system operations that glob matching needs. Directory paths have no final slash, and `''` is the top
+ * directory of the file tree.
+ */
 interface Directories {
-  /** The names in a directory, without `.` and `..`; empty if it is none or may not be read. */
+  /** Returns the names in a directory, without `.` and `..`. A missing or unreadable directory gives no names. */
   list(directory: string): readonly string[];
   exists(path: string): boolean;
   isDirectory(path: string): boolean;
 }
 
 /**
- * The paths that match a glob(7) pattern with braces, as glibc's GLOB_BRACE gives them: each alternative of the braces in
- * the order written, the matches of each sorted. A wildcard does not match a leading dot.
+ * Returns the paths that match a glob(7) pattern with braces, in the order of glibc's GLOB_BRACE. The alternatives in
+ * braces keep their order, and the matches of each alternative are sorted. A wildcard does not match a leading dot.
  */
 export function globPaths(pattern: string, directories: Directories): string[] {
   return expandBraces(pattern).flatMap((alternative) => matchPath(alternative, directories));
@@ -45,7 +48,7 @@ function join(directory: string, name: string): string {
   return `${directory}/${name}`;
 }
 
-/** A predicate for names, or the plain name when the segment holds no wildcard. */
+/** Returns a predicate that matches file names against a path segment, or the plain name if it has no wildcard. */
 function segmentMatcher(segment: string): string | ((name: string) => boolean) {
   if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
   const pattern = patternOf(segment);
@@ -53,7 +56,10 @@ function segmentMatcher(segment: string): string | ((name: string) => boolean) {
   return (name) => (dotted || !name.startsWith('.')) && pattern.test(name);
 }
 
-/** `\x`, `[a-z]`, `[!a]`, `[^a]`, `[[:digit:]]`, or any character; a bracket that is not closed is one. */
+/**
+ * Matches one element of a glob pattern: an escape such as `\x`, a set such as `[a-z]`, or any other character. An
+ * unclosed `[` is an ordinary character.
+ */
 const signs = /\\(.)|\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^\]])*)\]|./gsu;
 
 function patternOf(segment: string): RegExp {
@@ -66,7 +72,7 @@ function patternOf(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // Behind a star the first place that fits is taken for good, as a lookahead does: many stars take no longer than few.
+  // The lookahead commits to the first match after each star. That avoids slow backtracking with many stars.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

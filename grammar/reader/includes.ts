@@ -28,7 +28,7 @@ function reasonOf({ kind, mode, form, link }: Unread): string {
   return mode === undefined ? reasons[kind] : `${reasons[kind]}: its mode is ${mode}`;
 }
 
-/** What makes a file readable that Keepalived reads on its node; nothing where Keepalived cannot read it either. */
+/** Returns advice on how to get a readable copy of a file, or undefined if Keepalived cannot read it either. */
 function remedyOf({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
@@ -37,7 +37,7 @@ function remedyOf({ kind, form, link }: Unread): string | undefined {
   return kind === 'binary' || kind === 'too-large' ? 'replace it with an intact copy' : undefined;
 }
 
-/** A log, or another large file that was given by mistake: to read all of it would take long. */
+/** True if a large file, such as a log given by mistake, is clearly not a configuration. Parsing it would be slow. */
 function isSomethingElse(text: string): boolean {
   const start = text.slice(0, limits.charactersWithoutKeyword);
   return (
@@ -46,7 +46,7 @@ function isSomethingElse(text: string): boolean {
   );
 }
 
-/** Opens a main file; without a readable one there is an error and no value. */
+/** Opens the main configuration file of a node. If the file is not usable, returns an error and no cursor. */
 export function openFile(path: string, files: FileTree, release: Release): Reported<FileCursor | undefined> {
   const content = files.read(path);
   const name = path === '-' ? '<stdin>' : path;
@@ -67,30 +67,31 @@ export function openFile(path: string, files: FileTree, release: Release): Repor
 }
 
 /**
- * Where an absolute path of an include leads: into the node's own tree, in which the main file is in the place of
- * /etc/keepalived; or to the machine where kp2pcm runs, which may be another one.
+ * Selects how an absolute include path is resolved. With `own-tree`, it is resolved in the copy of the node's files, in
+ * which the directory of the main file stands for /etc/keepalived. With `this-machine`, it is resolved on the machine
+ * where kp2pcm runs, which may not be the node.
  */
 export type AbsoluteIncludes = 'own-tree' | 'this-machine';
 
 export interface ReadRequest {
   readonly path: string;
-  /** What `@id` lines are compared with: the node's name. */
+  /** The name of the node, which is compared with the id in `@id` conditions. */
   readonly configId: string;
   readonly files: FileTree;
-  /** The release whose line reader is used; default: 2.2. */
+  /** The release of Keepalived whose line reader is imitated. The default is 2.2. */
   readonly release?: Release;
-  /** Absent: absolute paths are the file tree's own. */
+  /** How absolute include paths are resolved. If this is absent, they are passed to the file tree unchanged. */
   readonly absoluteIncludes?: AbsoluteIncludes;
 }
 
 interface IncludeRequest extends ReadRequest {
   readonly release: Release;
-  /** The whole line: `include PATTERN`. */
+  /** The whole include line, such as `include conf.d/*.conf`. */
   readonly text: string;
   readonly at: Span;
-  /** Directory of the including file. */
+  /** The directory of the file that contains the include line. */
   readonly directory: string;
-  /** Names of the files that are being read, outermost first. */
+  /** The names of the files that are currently being read, outermost first. */
   readonly open: readonly string[];
 }
 
@@ -100,7 +101,10 @@ export function isInclude(line: string): boolean {
   return includeLine.test(line);
 }
 
-/** Opens what an include line names. The rest of the line is the pattern, quotes and spaces included, as in Keepalived. */
+/**
+ * Opens the files that an include line names. As in Keepalived, the whole rest of the line is the pattern, including
+ * any quotes and spaces.
+ */
 export function openInclude(request: IncludeRequest): Reported<readonly FileCursor[]> {
   const { at, files, open, release } = request;
   const [, keyword = 'include', pattern = ''] = includeLine.exec(request.text) ?? [];
@@ -108,7 +112,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const path = isOwn ? inOwnTree(request.path, pattern) : resolvePath(request.directory, pattern);
   const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
-  // Before 1.3.8 braces are plain characters of a pattern.
+  // Before 1.3.8, braces are ordinary characters in an include pattern.
   const glob = takes(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
   const paths = wildcard ? files.match(glob) : [path];
   const diagnostics: Diagnostic[] = [];
@@ -137,8 +141,10 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
 type Lack = 'no-match' | 'missing' | 'alternative';
 
 /**
- * What a pattern with wildcards or braces lacks (measured with 2.2.7): one of its alternatives is a plain path that does
- * not exist, or is in a directory that does not; so does the only one; or nothing matches.
+ * Classifies why a glob pattern fails to find files, as Keepalived does (measured with 2.2.7):
+ * - `alternative`: one of several alternatives in braces names a file or directory that does not exist
+ * - `missing`: the only alternative names a file or directory that does not exist
+ * - `no-match`: nothing matches for another reason
  */
 function lackOf(pattern: string, paths: readonly string[], files: FileTree): Lack | undefined {
   const alternatives = expandBraces(pattern);
@@ -153,8 +159,9 @@ function lackOf(pattern: string, paths: readonly string[], files: FileTree): Lac
 }
 
 /**
- * Which strict letters turn which problem into Keepalived's exit: r and stronger for unreadable, m for missing, w for no
- * match, b for an alternative in braces.
+ * True if this problem makes Keepalived exit, given the variant of include. An unreadable file is fatal for all strict
+ * variants. A missing file is fatal for includem and includew, a pattern without matches for includew, and a missing
+ * alternative in braces for includeb. Every problem is fatal for includea.
  */
 function isFatal(keyword: string, kind: Unreadable | Lack): boolean {
   const letters = { alternative: /[ba]$/, 'no-match': /[wa]$/, missing: /[mwa]$/ } as const;
@@ -221,7 +228,7 @@ function loop(path: string, at: Span): Diagnostic {
   });
 }
 
-/** Those of some files that an include line in one of them names: the others are the nodes' own configurations. */
+/** Returns the files that the given files include. Callers use it to tell included files from main files. */
 export function includedFiles(files: FileTree, paths: readonly string[]): ReadonlySet<string> {
   const found = paths.flatMap((path) => {
     const content = files.read(path);
@@ -236,10 +243,11 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
 }
 
 /**
- * From 2.2.0 on the parent process writes what it reads into a copy, from which its children read: the lines of all files,
- * but without the lines that are an include as written. An include that only appears after a brace, an `@id`, a `~SEQ` or
- * a definition stays in the copy, with the lines of its file after it. So a child reads the file itself, and then these
- * lines. Measured with 2.2.4, 2.2.7 and 2.2.8; with 2.1.5, which has no copy, there is one reading.
+ * True if Keepalived's child processes read an included file twice when the include is not first on its line.
+ * Since 2.2.0, the parent process writes all lines into a copy, which its children read. The parent leaves plain
+ * include lines out of the copy. However, an include that follows a brace, an `@id`, a `~SEQ` or a definition stays in
+ * the copy, followed by the lines of its file. A child therefore reads the file itself, and then the same lines again.
+ * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
 export function childrenReadTwice(release: Release): boolean {
   return isAtLeast(release, '2.2.0') && !isAtLeast(release, '2.3.0');
@@ -251,7 +259,7 @@ export function includeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isAtLeast(release, '2.2.0')) return undefined;
-  // A child that reads from the copy treats the first character of a line as one of the copy's own signs, also in such a file.
+  // A child process treats a # at the start of a line as an internal marker of the parent's copy, and crashes.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',
@@ -267,7 +275,10 @@ function consequence(release: Release): string {
   return 'Keepalived 2.3.3 and 2.3.4 never finish reading such a configuration.';
 }
 
-/** From 2.1 on all rounds of a `~SEQ` are over before a line of a file is read, and the file opened last is read first. */
+/**
+ * True if Keepalived finishes all rounds of a `~SEQ` before it reads the files that they include. It does so since 2.1,
+ * and then reads the last file first.
+ */
 export function filesWaitForRounds(release: Release): boolean {
   return isAtLeast(release, '2.1.0');
 }

@@ -1,29 +1,29 @@
 import type { Span } from '../source/diagnostic.ts';
 
 /**
- * A stretch of a text and where it came from. A verbatim run maps character by character;
- * any other (an expanded definition) maps to the one place where the author wrote its name.
+ * A part of a text and its position in the source file. In a verbatim run, each character has its own position. All
+ * characters of an expanded definition point to the place where the definition is used.
  */
 interface Run {
-  /** Where it starts in the text. */
+  /** The offset in the text at which the run starts. */
   readonly start: number;
   readonly place: Span;
   readonly verbatim: boolean;
 }
 
-/** One line of text that remembers, through cutting and substitution, where each character came from. */
+/** One line of text with the source position of each character. Slicing and substitution keep the positions. */
 export interface MappedText {
   readonly text: string;
   readonly runs: readonly Run[];
 }
 
-/** A text as it is in a file, from `column` of `line` on. */
+/** Creates a mapped text for characters that appear unchanged in a file, starting at `line` and `column`. */
 export function verbatimText(text: string, file: string, line: number, column: number): MappedText {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
 
-/** A text that is in no file: all of it belongs to `place`. */
+/** Creates a mapped text for generated characters, such as an expanded definition. They all point to `place`. */
 export function expandedText(text: string, place: Span): MappedText {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
@@ -31,7 +31,7 @@ export function expandedText(text: string, place: Span): MappedText {
 export function sliceMapped(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
-  // Nearly every line of a file is one run: no loop for it.
+  // Nearly every line consists of a single run, so this case avoids the loop below.
   if (only && mapped.runs.length === 1) {
     const place = advance(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
@@ -58,7 +58,7 @@ export function concatMapped(parts: readonly MappedText[]): MappedText {
   return { text, runs };
 }
 
-/** The place in the input of a mapped text, or of its characters `from` to `to`. */
+/** Returns the source position of a mapped text, or of its characters from `from` to `to`. */
 export function mappedSpan(mapped: MappedText, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
@@ -68,7 +68,7 @@ export function mappedSpan(mapped: MappedText, from = 0, to = mapped.text.length
   }
   const first = placeAt(mapped, from, false);
   const last = placeAt(mapped, Math.max(from, to - 1), true);
-  // A stretch that began in one file and ended in another (a definition over a line end) is shown by its start.
+  // If a definition makes the range end in another file or before its start, only the start position is used.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
@@ -92,41 +92,44 @@ function advance(run: Run, characters: number): Span {
 }
 
 /**
- * What Keepalived's line reader makes of a configuration: includes read, comments gone, conditions applied,
- * definitions written out, every `{` and `}` outside quotes on a line of its own. Blank lines are gone.
+ * The output of Keepalived's line reader. Includes are read, conditions are applied, and definitions are expanded.
+ * Comments and blank lines are removed, and every `{` and `}` outside quotes is on its own line.
  */
 export interface LogicalText {
-  /** All lines, each ended by a line feed. */
+  /** All lines as one string, with a line feed after each line. */
   readonly text: string;
-  /** Line `i` of `text`, with its way back to the files. */
+  /** The same lines as in `text`, each with its source positions. */
   readonly lines: readonly MappedText[];
 }
 
-/** A line of the input that the reader itself used up, so that it never reaches the parser. */
+/** An input line that the line reader consumes, such as a definition or include. The parser never receives it. */
 export interface ReaderLine {
   readonly kind: 'definition' | 'include' | 'condition' | 'sequence';
-  /** What it was, without its value: `$NAME`, `include conf.d/x.conf`, `@lb2`. */
+  /** A short label for the line, without any value: `$NAME`, `include conf.d/x.conf` or `@lb2`. */
   readonly label: string;
-  /** False when Keepalived passes it over (a condition that does not hold, a file that is not there). */
+  /** False if the line has no effect, because its condition is false or its included file is missing. */
   readonly effective: boolean;
   readonly span: Span;
 }
 
-/** Guards of the reader: far above any real configuration, low enough to stop a runaway at once. */
+/** The size limits of the reader. They are far above any real configuration, but stop endless expansion quickly. */
 export const limits = {
-  /** Keepalived reads lines into a buffer of 1024 bytes: what is longer continues as a line of its own. */
+  /** Keepalived reads lines into a buffer of 1024 bytes. It treats the rest of a longer line as a new line. */
   lineBytes: 1022,
-  /** At the beginning of a file. */
+  /** A file is refused if this many characters at its beginning contain no keyword. */
   charactersWithoutKeyword: 1024 * 1024,
   nestedBlocks: 64,
   nestedIncludes: 32,
   includedFiles: 4096,
-  /** Sequences and definitions of several lines within each other. */
+  /** The maximum nesting depth of sequences and multi-line definitions. */
   nestedExpansions: 512,
-  /** Keepalived substitutes until its buffer is full; nothing sensible substitutes this often in one line. */
+  /** The maximum number of substitutions in one line. Keepalived itself stops only when its buffer is full. */
   substitutionsPerLine: 512,
   expandedLineCharacters: 16_384,
-  /** Rounds of sequences and lines of definitions together: they may give no line at all. 256 × 256 addresses have room. */
+  /**
+   * The maximum total of loop rounds and definition lines. These are counted separately from the output, because they
+   * may produce no output line. The limit is enough for 256 × 256 addresses.
+   */
   expandedLines: 100_000,
   logicalLines: 800_000,
   logicalCharacters: 128 * 1024 * 1024,

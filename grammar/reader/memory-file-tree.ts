@@ -1,9 +1,9 @@
 import type { FileContent, FileTree } from '../source/file-tree.ts';
 import { globPaths } from './glob.ts';
 
-/** A file tree of texts that are there already, by their paths. */
+/** Creates a file tree from file contents that are already in memory, keyed by path. */
 export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTree {
-  /** The names in each directory; that of relative paths is `''`. */
+  /** The names in each directory. Relative paths start in the directory `''`. */
   const directories = new Map<string, Set<string>>();
   for (const path of files.keys()) {
     const names = path.split('/');

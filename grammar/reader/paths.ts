@@ -1,4 +1,4 @@
-// Paths of the file tree are POSIX paths: these few functions spare the reader Node's path module.
+// The file tree uses POSIX paths. These functions replace Node's path module, so the reader also runs in a browser.
 
 export function directoryOf(path: string): string {
   const slash = path.lastIndexOf('/');
@@ -6,7 +6,7 @@ export function directoryOf(path: string): string {
   return slash === 0 ? '/' : path.slice(0, slash);
 }
 
-/** `path` seen from `directory`; an absolute one stays what it is. */
+/** Resolves `path` relative to `directory`, and normalises the result. An absolute path ignores `directory`. */
 export function resolvePath(directory: string, path: string): string {
   const joined = path.startsWith('/') || directory === '' ? path : `${directory}/${path}`;
   const absolute = joined.startsWith('/');
@@ -20,8 +20,8 @@ export function resolvePath(directory: string, path: string): string {
 }
 
 /**
- * The directory that `${_PWD}` has on the production host: configurations are read from wherever they were copied to,
- * but they belong below /etc/keepalived, Keepalived's own directory.
+ * Returns the value that `${_PWD}` has for a file on the production host. kp2pcm may read a copy from any directory, so
+ * it assumes that the main file is in /etc/keepalived on the host.
  */
 export function productionDirectory(mainPath: string, path: string): string {
   const directory = directoryOf(path);
@@ -34,7 +34,10 @@ export function productionDirectory(mainPath: string, path: string): string {
   return resolvePath('/etc/keepalived', [...upwards, ...parts.slice(shared)].join('/'));
 }
 
-/** Where an absolute path of a node lies in its own tree, of which the main file is in /etc/keepalived. */
+/**
+ * Maps an absolute path on a node to the path in the local copy of the node's files. The directory of the main file
+ * stands for /etc/keepalived.
+ */
 export function inOwnTree(mainPath: string, absolute: string): string {
   const parts = partsOf(resolvePath('/', absolute).slice(1));
   const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;

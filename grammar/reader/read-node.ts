@@ -45,34 +45,37 @@ import {
 } from './logical-text.ts';
 import { directoryOf, productionDirectory } from './paths.ts';
 
-/** One node's configuration as Keepalived's line reader delivers it. */
+/** The configuration of one node after it has passed through Keepalived's line reader. */
 export interface NodeText {
   readonly logical: LogicalText;
   readonly readerLines: readonly ReaderLine[];
-  /** Every file that was read: its name and its text. */
+  /** The text of every file that was read, by file name. */
   readonly sources: ReadonlyMap<string, string>;
 }
 
-/** Where the next line comes from: a file, or lines at hand, the next one last. */
+/** A source of input lines: an open file, or a queue of pending lines that is read from its end. */
 type Supply = OpenFile | { readonly queue: Queued[] };
 
 interface OpenFile {
   readonly cursor: FileCursor;
-  /** The files around it and its own, outermost first. */
+  /** The chain of includes that leads to this file, from the main file to this file itself. */
   readonly open: readonly string[];
-  /** Keepalived's children read this file itself, in addition to its lines in the parent's copy. */
+  /** True if Keepalived's child processes read this file directly, in addition to the parent's copy of its lines. */
   readonly besideCopy: boolean;
 }
 
 interface Queued {
   readonly line: MappedText;
-  /** The definitions of a sequence's round, in force from this line on. */
+  /** The loop variables of a `~SEQ` or `~LST` round, which take effect from this line on. */
   readonly round?: Round;
-  /** It is in a definition of several lines. */
+  /** True if the line comes from a multi-line definition. */
   readonly ofDefinition?: true;
 }
 
-/** Root keywords that only Keepalived's parent process reads: their lines are comment-stripped once, all others twice. */
+/**
+ * The top-level keywords that only Keepalived's parent process reads. Keepalived strips comments from their lines once,
+ * and from all other lines twice.
+ */
 export const readByParentOnly = new Set([
   'global_defs',
   'net_namespace',
@@ -82,9 +85,10 @@ export const readByParentOnly = new Set([
 ]);
 
 /**
- * Reads one node's configuration through Keepalived's own line pipeline: include, comments, `@id`,
- * `$NAME=`, `~SEQ`/`~LST`, substitution, braces cut out as lines of their own.
- * Total: any text gives a value, with bounds on nesting and growth that end in an error diagnostic.
+ * Reads the configuration of one node in the same steps as Keepalived's line reader: comments, `@id` conditions,
+ * `$NAME=` definitions, `~SEQ` and `~LST` loops, substitution, includes and braces.
+ * The function returns a result for any input. If the text exceeds a size or nesting limit, the result has an error
+ * diagnostic.
  */
 export function readNode(request: ReadRequest): Reported<NodeText> {
   return new LineReader(request).read();
@@ -99,9 +103,9 @@ class LineReader {
   private readonly sources = new Map<string, string>();
   private readonly definitions = new Map<string, readonly string[]>();
   private readonly supplies: Supply[] = [];
-  /** The file that the last line of a file came from. */
+  /** The file from which the reader most recently took a line. */
   private file: OpenFile | undefined;
-  /** Whether the line was an include as written in its file, or in a definition of several lines. */
+  /** True if the current line starts with `include` in its file or in a multi-line definition, before any expansion. */
   private includeAsItStood = false;
   private readonly said = new Set<string>();
   private recording: { readonly name: string; readonly lines: string[] } | undefined;
@@ -131,7 +135,7 @@ class LineReader {
     return { value, diagnostics: this.diagnostics };
   }
 
-  /** The first of the files is read next, or as soon as the rounds and lines at hand are used up. */
+  /** Adds files to the input. The first file is read next, or after the pending lines, depending on the release. */
   private open(cursors: readonly FileCursor[], besideCopy: boolean): void {
     const isBelow = (supply: Supply) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
     for (const cursor of [...cursors].reverse()) {
@@ -144,7 +148,7 @@ class LineReader {
     }
   }
 
-  /** The next line, comment-stripped, or undefined at the end of everything. */
+  /** Returns the next input line without its comment, or undefined at the end of the input. */
   private nextLine(): MappedText | undefined {
     while (!this.stopped) {
       const supply = this.supplies.at(-1);
@@ -169,7 +173,7 @@ class LineReader {
     if (remark) this.diagnostics.push(remark);
     this.file = file;
     const root = this.depth === 0 ? (/^[^ \t{]*/.exec(line.text)?.[0] ?? '') : this.rootKeyword;
-    // From 2.2 on the parent strips the lines and hands them to its children, which strip them again.
+    // Since 2.2, Keepalived's parent process strips the comments, and its child processes strip them a second time.
     const isOnce = !isAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isOnce ? line : stripComment(line, this.release).line;
     this.includeAsItStood = isInclude(stripped.text);
@@ -182,7 +186,8 @@ class LineReader {
       return;
     }
     let current = line;
-    // Each round needs a new `$`. From 2.4 on what a line has become is no condition, definition or sequence.
+    // The loop repeats only while substitution changes the line. Since 2.4, the result of a substitution is no longer
+    // checked for a condition, definition or sequence.
     for (let round = 0; round < limits.nestedIncludes; round++) {
       if (round === 0 || !isAtLeast(this.release, '2.4.0')) {
         const conditional = this.applyCondition(current);
@@ -217,13 +222,13 @@ class LineReader {
     };
   }
 
-  /** The file whose directory Keepalived is in: the one opened last, also before its first line is read. */
+  /** Returns the most recently opened file. Keepalived changes into its directory even before it reads a line. */
   private topFile(): string {
     const file = this.supplies.findLast((supply) => 'cursor' in supply);
     return file?.cursor.name ?? this.request.path;
   }
 
-  /** What is left of a line after its `@id`; undefined when the condition does not hold. */
+  /** Removes the `@id` condition from a line. Returns undefined if the condition is false for this node. */
   private applyCondition(line: MappedText): MappedText | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
     if (!match || !this.takesForm('condition', line)) return line;
@@ -245,7 +250,7 @@ class LineReader {
     return true;
   }
 
-  /** A line within a multi-line definition: an empty one, or one without a backslash at its end, is the last. */
+  /** Adds a line to the current multi-line definition. A line without a final backslash ends the definition. */
   private record(line: MappedText): void {
     const { text } = line;
     const continues = text.endsWith('\\');
@@ -315,7 +320,10 @@ class LineReader {
     return true;
   }
 
-  /** Whether the children read these files a second time: those of a block that only the parent reads are not theirs. */
+  /**
+   * True if Keepalived's child processes read these included files twice. They skip blocks such as global_defs, which
+   * only the parent process reads.
+   */
   private isReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
@@ -324,14 +332,14 @@ class LineReader {
     return childrenReadTwice(this.release);
   }
 
-  /** The rounds of a sequence report the same at the same place. */
+  /** Adds a diagnostic unless it was already added. Otherwise every round of a `~SEQ` would repeat the message. */
   private sayOnce(diagnostic: Diagnostic | undefined, key = JSON.stringify(diagnostic?.at)): void {
     if (!diagnostic || this.said.has(diagnostic.code + key)) return;
     this.diagnostics.push(diagnostic);
     this.said.add(diagnostic.code + key);
   }
 
-  /** Puts the line out with its braces as lines of their own, and hands back the rest as a line of its own. */
+  /** Writes a line to the output up to its first brace, which gets its own line. The rest is queued as a new line. */
   private emit(line: MappedText): void {
     const cut = takes(this.release, 'oneLineBlock') ? cutAtBrace(line) : bracesBefore14(line);
     for (const piece of cut.lines) this.put(piece);
@@ -339,7 +347,7 @@ class LineReader {
     if (cut.rest) this.supplies.push({ queue: [{ line: cut.rest }] });
   }
 
-  /** Whether the release knows a form; if not, this is reported where the text first has it. */
+  /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
   private takesForm(form: FormName, line: MappedText): boolean {
     const isTaken = takes(this.release, form);
     if (!isTaken) this.sayOnce(formNotKnown(this.release, form, mappedSpan(line)), form);
@@ -347,7 +355,7 @@ class LineReader {
   }
 
   private put(line: MappedText): void {
-    // Form feeds and the like separate words, but a line of nothing else holds none.
+    // Form feeds and similar characters separate words, so a line that contains nothing else is blank.
     if (/^[ \t\f\v\r]*$/.test(line.text)) return;
     if (line.text === '{') this.depth++;
     else if (line.text === '}') this.depth = Math.max(0, this.depth - 1);
@@ -366,10 +374,10 @@ class LineReader {
       this.stopTooLarge(line, `${limits.logicalCharacters} characters are read`, help);
   }
 
-  /** Before they are read: each may give many more. */
+  /** Counts expanded lines against the limits. This happens before they are read, because each may expand further. */
   private countExpanded(count: number, line: MappedText): void {
     this.expandedLines += count;
-    // The supplies that are no files are definitions and sequences within each other.
+    // Every line source that is not a file is a nested definition or sequence.
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // If a cycle has caused the growth, the cycle is the only error that is reported.
@@ -387,7 +395,7 @@ class LineReader {
   private stopTooLarge(line: MappedText, what: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${what}`;
     this.stop(readerFindings.expansionTooLarge, line, { summary, help });
-    // What came of it so far has no meaning, and would be parsed for seconds.
+    // The partial output is meaningless and would take seconds to parse, so it is discarded.
     this.output.length = 0;
   }
 

@@ -1,6 +1,6 @@
 /**
- * A place in a source file, for people: lines and columns count from 1, columns in UTF-16 code units.
- * `endColumn` is the column after the last character. `file` is the name of the source as generated files print it.
+ * A range in a source file. Lines and columns count from 1, and columns count UTF-16 code units. `endColumn` is the
+ * column after the last character. `file` is the file name as it appears in the generated files.
  */
 export interface Span {
   readonly file: string;
@@ -14,38 +14,44 @@ export function placeKey({ file, line, column }: Pick<Span, 'file' | 'line' | 'c
   return `${file}:${line}:${column}`;
 }
 
-/** Sorts spans as a reader meets them: by file, then line, then column. */
+/** Compares two spans by file, then by line, then by column. */
 function compareSpans(a: Span, b: Span): number {
   return compareText(a.file, b.file) || a.line - b.line || a.column - b.column;
 }
 
-/** The smallest span from the start of `first` to the end of `last`; both in one file. */
+/** Returns the span from the start of `first` to the end of `last`. Both must be in the same file. */
 export function spanBetween(first: Span, last: Span): Span {
   const { file, line, column } = first;
   return { file, line, column, endLine: last.endLine, endColumn: last.endColumn };
 }
 
-/** `error`: nothing is translated. `warning`: read on, the result differs from what one would think. `note`: good to know. */
+/**
+ * An `error` prevents the translation. A `warning` means that the result may not be what the user expects. A `note` is
+ * only information.
+ */
 export type Severity = 'error' | 'warning' | 'note';
 
-/** A kind of finding. Its code never changes its meaning and is never used again. */
+/** A kind of message. Its code never changes its meaning, and is never reused for another message. */
 export interface Finding {
-  /** `KP` and three digits: 0xx reading and parsing, 1xx one node, 2xx across nodes, 3xx mapping, 4xx use. */
+  /**
+   * `KP` and three digits. The first digit is the stage: 0 for reading and parsing, 1 for a single node, 2 for the
+   * comparison of nodes, 3 for the mapping, and 4 for the command line.
+   */
   readonly code: string;
   readonly severity: Severity;
-  /** What it is, in one line, without a particular user's text. */
+  /** A general one-line description of the problem, without any text from the user's configuration. */
   readonly title: string;
-  /** What Keepalived does, why it matters, what to do: the page behind `kp2pcm explain KP…`. */
+  /** The text that `kp2pcm explain` prints: what Keepalived does, why it matters, and what to do. */
   readonly explanation: string;
-  /** It is about the failover of today: MIGRATION.md begins with it, for whoever signs. */
+  /** True if the problem affects the existing Keepalived failover. MIGRATION.md lists such problems first. */
   readonly isOfToday?: true;
 }
 
 /**
- * Findings by their names, each written as `KP107 warning: its title`, with the explanation on the next line.
- * `KP117 warning today: its title` marks what is wrong with Keepalived's failover as it is.
- *
- * @throws where one is written otherwise
+ * Parses a table of message definitions. Each definition has the form `KP107 warning: title`, with the explanation on
+ * the next line. The word `today`, as in `KP117 warning today: title`, marks a problem that affects the existing
+ * Keepalived failover.
+ * @throws SyntaxError if a definition has another form
  */
 export function findings<Name extends string>(texts: Readonly<Record<Name, string>>): Record<Name, Finding> {
   const entries = Object.entries<string>(texts).map(([name, text]) => {
@@ -66,27 +72,27 @@ export interface Note {
   readonly at?: Span;
 }
 
-/** The one record for everything that any stage reports. `src/diagnostics` makes the text for users. */
+/** A message from any stage of the program. `src/diagnostics` formats it for users. */
 export interface Diagnostic {
   readonly code: string;
   readonly severity: Severity;
-  /** Lower case, no full stop, the user's own text in it. Stands alone. */
+  /** The first line of the message. It quotes the user's text, starts in lower case and has no full stop. */
   readonly summary: string;
-  /** What Keepalived does with it, or why it matters. */
+  /** Explains how Keepalived handles the problem, or why the problem matters. */
   readonly detail?: string;
   readonly at?: Span;
   readonly notes: readonly Note[];
-  /** What to do. */
+  /** Tells the user how to fix the problem. */
   readonly help?: string;
-  /** The text that should be at `at`, only where that is certain. */
+  /** The corrected text and its position. It is given only if the correction is certain. */
   readonly suggestion?: { readonly at: Span; readonly text: string };
-  /** As of its finding, or of this message alone. */
+  /** True if this message describes a problem that affects the existing Keepalived failover. */
   readonly isOfToday?: true;
-  /** Nobody has to act on it: the terminal of a translation does not show it. */
+  /** True if the user does not have to act on the message. A translation does not print it on the terminal. */
   readonly isMinor?: true;
 }
 
-/** What every stage returns: a value, always, and what there is to say about it. */
+/** The result of a stage. It always has a value, even if the diagnostics include errors. */
 export interface Reported<T> {
   readonly value: T;
   readonly diagnostics: readonly Diagnostic[];
@@ -95,17 +101,20 @@ export interface Reported<T> {
 export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
-  /** What the cluster does instead of today's failover; without it, the same. It makes any message one of today. */
+  /**
+   * Describes how the cluster behaves after the migration. The default says that nothing changes. Setting it marks the
+   * message as a problem of the existing Keepalived failover.
+   */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
-  /** Without a text there is none. */
+  /** A suggested correction. It is dropped if its text is undefined. */
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
-/** The `after` of a fault that the translation keeps. */
+/** The `after` sentence for a problem that the migrated cluster still has. */
 export const sameAfterMigration = 'After the migration it is the same.';
 
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
@@ -128,7 +137,7 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
 
 const severityOrder: Record<Severity, number> = { error: 0, warning: 1, note: 2 };
 
-/** The order of output: by place, those without a place last; then severity, code, text. Same input, same order. */
+/** Sorts diagnostics by position, severity, code and text. Diagnostics without a position come last. */
 export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...diagnostics].sort(
     (a, b) =>
@@ -141,12 +150,12 @@ export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[
 }
 
 /**
- * No stage reports more of one text: what is wrong in more than so many places is no configuration, and listing millions
- * of findings would take minutes and gigabytes. Every directive still has its fate.
+ * The maximum number of messages per stage and configuration. A file with more problems is not a real configuration,
+ * and listing millions of messages would take minutes and gigabytes. Every directive still gets an outcome.
  */
 export const findingsPerStage = 1000;
 
-/** Orders by code units, so that the locale of the machine has no effect. */
+/** Compares strings by code units, so that the order does not depend on the locale. */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

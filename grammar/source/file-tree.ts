@@ -1,4 +1,4 @@
-/** Why a file has no text. `special` is a pipe, a device or a socket. */
+/** The reason why a file cannot be read as text. `special` means a pipe, a device or a socket. */
 export type Unreadable =
   | 'missing'
   | 'directory'
@@ -13,41 +13,42 @@ export type FileContent = (
       readonly kind: 'text';
       readonly text: string;
       readonly encoding: 'utf-8' | 'latin1';
-      /** Positions in the text of characters that are not UTF-8 in the file, as far as they are known. */
+      /** The offsets in the text of characters that were not valid UTF-8 in the file, if they are known. */
       readonly foreignAt?: readonly number[];
     }
   | {
       readonly kind: Unreadable;
-      /** The permissions of a forbidden file, as chmod takes them: `600`. */
+      /** The permissions of a file that may not be read, in octal, such as `600`. */
       readonly mode?: string;
-      /** What a binary file is, if its bytes tell. */
+      /** The format of a binary file, if it can be recognised from the content. */
       readonly form?: BinaryForm;
-      /** What to do about it, if that is known. */
+      /** Advice on how to get a readable file, if there is any. */
       readonly remedy?: string;
     }
 ) & {
-  /** The target of a symbolic link that leads out of the given files: the text is then from this machine. */
+  /**
+   * The target of a symbolic link that points outside the given files. The content then comes from the local machine.
+   */
   readonly link?: string;
 };
 
 /**
- * How the reader reaches files, so that it needs neither Node nor a disk.
- * Paths are POSIX paths in the tree's own terms and double as the names that people see:
- * relative ones are relative to the directory that all given files share.
+ * Gives the reader access to files without depending on Node or on a disk. Paths are POSIX paths, and are also the file
+ * names that users see. Relative paths start at the common directory of all given files.
  */
 export interface FileTree {
   read(path: string): FileContent;
-  /** The paths that match a glob(7) pattern with `*`, `?`, `[…]` and `{a,b}`; sorted within each brace alternative. */
+  /** Returns the paths that match a glob(7) pattern with braces. The matches of each alternative are sorted. */
   match(pattern: string): readonly string[];
 }
 
-/** Bytes as text; a stray NUL is left to the reader. */
+/** Decodes the bytes of a file as text. Occasional NUL bytes stay in the text, and the reader reports them. */
 export function decodeText(bytes: Uint8Array): FileContent {
   const form = formOf(bytes);
   if (form === 'UTF-16') return decodeUtf16(bytes);
   if (form) return { kind: 'binary', form };
   if (isBinary(bytes)) return { kind: 'binary' };
-  // The byte order mark stays: Keepalived takes it for a part of the first word, and the reader says so.
+  // The byte order mark is kept, because Keepalived treats it as part of the first word and the reader warns about it.
   try {
     return { kind: 'text', text: utf8.decode(bytes), encoding: 'utf-8' };
   } catch {
@@ -58,8 +59,9 @@ export function decodeText(bytes: Uint8Array): FileContent {
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * UTF-16 with its mark is what PowerShell makes of a file that it copies, with the line ends of Windows: the file on the node is
- * another one. Later lines may have been added without a change of encoding: two letters of them are one of Chinese.
+ * Decodes UTF-16 with a byte order mark, and converts Windows line endings. PowerShell produces such a file when it
+ * saves a copy, although the original on the node is plain text. If somebody has appended ASCII lines to the file, they
+ * would be decoded as Chinese characters, so the file is refused.
  */
 function decodeUtf16(bytes: Uint8Array): FileContent {
   const damaged = { kind: 'binary', form: 'UTF-16' } as const;
@@ -72,11 +74,11 @@ function decodeUtf16(bytes: Uint8Array): FileContent {
   }
 }
 
-/** Letters of UTF-8, each byte as a character. */
+/** Matches a valid sequence of multi-byte UTF-8 characters, in a string that has one character per byte. */
 const encodedLetters =
   /^(?:[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{2})+$/;
 
-/** Latin-1, where every byte is a character; but letters that are UTF-8 stay what they are. */
+/** Decodes a file with mixed encodings. Valid UTF-8 sequences are read as UTF-8, and all other bytes as Latin-1. */
 function decodeMixed(bytes: Uint8Array): FileContent {
   const foreignAt: number[] = [];
   let text = '';
@@ -89,7 +91,7 @@ function decodeMixed(bytes: Uint8Array): FileContent {
   return { kind: 'text', text, encoding: 'latin1', foreignAt };
 }
 
-/** Each byte as a character. The decoder of that name takes some of them for others. */
+/** Converts each byte to the character with that code. TextDecoder('latin1') would use Windows-1252 instead. */
 function latin1(bytes: Uint8Array): string {
   const atOnce = 8192;
   const parts = Array.from({ length: Math.ceil(bytes.length / atOnce) }, (_, part) =>
@@ -98,9 +100,9 @@ function latin1(bytes: Uint8Array): string {
   return parts.join('');
 }
 
-/** How each form begins; `tar` has its mark behind the first name. */
+/** The magic bytes of each binary format, and their offset in the file. */
 const marks: readonly (readonly [BinaryForm, number, readonly number[]])[] = [
-  // Before UTF-16, whose mark is the beginning of one of these.
+  // UTF-32 must be tested first, because its little-endian byte order mark begins with that of UTF-16.
   ['UTF-32', 0, [0xff, 0xfe, 0, 0]],
   ['UTF-32', 0, [0, 0, 0xfe, 0xff]],
   ['UTF-16', 0, [0xff, 0xfe]],
@@ -125,7 +127,10 @@ function formOf(bytes: Uint8Array): BinaryForm | undefined {
   return isBinary(bytes) && bytes.length >= 8 ? unmarkedForm(bytes.subarray(0, 4096)) : undefined;
 }
 
-/** Latin letters are a byte and a NUL in UTF-16, a byte and three in UTF-32; other letters fill more of their bytes. */
+/**
+ * Recognises UTF-16 and UTF-32 without a byte order mark from the positions of the NUL bytes. A Latin letter has one
+ * NUL byte in UTF-16 and three in UTF-32.
+ */
 function unmarkedForm(bytes: Uint8Array): BinaryForm | undefined {
   const [first, second, third, fourth] = [0, 1, 2, 3].map((place) => {
     const here = bytes.filter((_, index) => index % 4 === place);
@@ -137,7 +142,7 @@ function unmarkedForm(bytes: Uint8Array): BinaryForm | undefined {
   return second === 'letters' && fourth === 'letters' ? 'UTF-16BE' : undefined;
 }
 
-/** What is no text at all has many NULs. */
+/** True if more than a tenth of the bytes are NUL, which means that the file is not plain text. */
 function isBinary(bytes: Uint8Array): boolean {
   if (!bytes.includes(0)) return false;
   const nuls = bytes.reduce((count, byte) => (byte === 0 ? count + 1 : count), 0);
@@ -147,9 +152,9 @@ function isBinary(bytes: Uint8Array): boolean {
 const convert = (encoding: string) =>
   `save it as UTF-8 in an editor, or convert it: iconv -f ${encoding} -t UTF-8 FILE > NEWFILE`;
 
-/** What users give instead of a text: its name after «it is», and how to get the text from it. */
+/** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
 const forms = {
-  // With its mark it is read, unless it is damaged.
+  // UTF-16 with a byte order mark is refused only if it is damaged.
   'UTF-16': {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',

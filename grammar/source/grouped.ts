@@ -1,4 +1,4 @@
-/** The items of a list by a key, both in the order in which they come. */
+/** Groups items by a key. The groups, and the items in each group, keep their original order. */
 export function groupedBy<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,
@@ -13,8 +13,8 @@ export function groupedBy<Item, Key>(
 }
 
 /**
- * The entry of a table for a word of the input. A plain `table[word]` would also find what every object
- * has: `constructor`, `__proto__`, `toString`.
+ * Looks up a word from the input in a table. A plain `table[word]` would also find inherited properties such as
+ * `constructor`, `__proto__` and `toString`.
  */
 export function entryIn<Value>(table: Readonly<Record<string, Value>>, word: string): Value | undefined {
   return Object.hasOwn(table, word) ? table[word] : undefined;

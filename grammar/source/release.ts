@@ -1,9 +1,9 @@
-/** A release of keepalived, as its own --version writes it: `2.2.7`. */
+/** A release of Keepalived, as `keepalived --version` prints it: `2.2.7`. */
 export type Release = `${number}.${number}.${number}`;
 
 /**
- * The release that each series means: its last one. 1.2 means 1.2.19 and those before it, which distributions
- * shipped for years: 1.2.20 rewrote the reader, and what came after reads as 1.3 in most ways.
+ * Maps each release series to its last release. The exception is 1.2, which maps to 1.2.19. Distributions shipped
+ * releases up to 1.2.19 for years, and the rewritten reader of 1.2.20 behaves mostly like 1.3.
  */
 const lastOfSeries = {
   '1.2': '1.2.19',
@@ -23,7 +23,7 @@ export const series = Object.keys(lastOfSeries) as readonly Series[];
 /** The release that is assumed if none is given. */
 export const defaultRelease: Release = lastOfSeries['2.2'];
 
-/** The release that a user names: a series, `2.2`, or one of its releases, `2.2.7`; undefined for any other text. */
+/** Parses a series such as `2.2` or a release such as `2.2.7`. Returns undefined for any other text. */
 export function releaseNamed(text: string): Release | undefined {
   const found = /^(\d+\.\d+)(?:\.\d{1,3})?$/.exec(text)?.[1];
   const known = series.find((name) => name === found);
@@ -31,21 +31,22 @@ export function releaseNamed(text: string): Release | undefined {
   return text === known ? lastOfSeries[known] : (text as Release);
 }
 
-/** The word for --keepalived that reads as this release: its series if that means it or a later one. */
+/** Returns the value of --keepalived that selects this release or a later one, as a series if possible. */
 export function optionFor(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
   return isAtLeast(lastOfSeries[name], version) ? name : version;
 }
 
-/** Whether a release is the given one or a later one. */
+/** True if `release` is the same as `version` or newer. */
 export function isAtLeast(release: Release, version: Release): boolean {
   return ordinalOf(release) >= ordinalOf(version);
 }
 
 /**
- * The releases from which on some text is read otherwise than before, in rising order: all that a release is compared with
- * where a plan depends on it. Keywords that came or went are in their tables.
+ * The releases that changed how Keepalived reads a configuration, in ascending order. The list must contain every
+ * release that the code compares with when the result affects a plan. Releases that only added or removed keywords are
+ * recorded in the keyword tables instead.
  */
 export const changedReleases: readonly Release[] = [
   '1.2.20',
@@ -71,7 +72,7 @@ export const changedReleases: readonly Release[] = [
   '2.4.0',
 ];
 
-/** The releases that read as the given one does: from the first of the two on, and before the second. */
+/** Returns the range of releases that read a configuration in the same way as the given release. */
 export function releasesAlike(release: Release): { readonly from: Release; readonly before?: Release } {
   const from = changedReleases.findLast((change) => isAtLeast(release, change)) ?? '0.0.0';
   const before = changedReleases.find((change) => !isAtLeast(release, change));
@@ -80,7 +81,7 @@ export function releasesAlike(release: Release): { readonly from: Release; reado
 
 const ordinals = new Map<Release, number>();
 
-/** A number that orders releases. */
+/** Converts a release to a number that can be compared with `<` and `>`. */
 function ordinalOf(release: Release): number {
   const known = ordinals.get(release);
   if (known !== undefined) return known;

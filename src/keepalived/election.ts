@@ -3,36 +3,37 @@ import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { ownerPriority } from './instances/vrrp-instance.ts';
 import type { VrrpInstance } from './node-configuration.ts';
 
-/** What names a tracked object on its node. */
+/** The kind and name that identify a tracked object on a node. */
 export type ObjectName = Pick<TrackedObject, 'kind' | 'name'>;
 
-/** An object on its node. */
+/** Returns a key that identifies a tracked object on a particular node. */
 export function objectKey(node: string, { kind, name }: ObjectName): string {
   return `${node} ${kind} ${name}`;
 }
 
-/** The state of everything that an election depends on, except which node is master. */
+/** The state of all nodes and tracked objects, which decides an election. It does not include who is master. */
 export interface Conditions {
-  /** Nodes that are down, or whose Keepalived is. */
+  /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * What differs from normal operation: the value of a file, normally 0; 0 for any other object that fails.
+   * The tracked objects that are not in their normal state, by object key. The value is the number in a tracked file,
+   * or 0 for any other object that fails.
    */
   readonly unusual: ReadonlyMap<string, number>;
-  /** Checks of services that notify scripts have stopped, by node, kind and name: they fail. */
+  /** The keys of the checks that fail because a notify script has stopped their service. */
   readonly stopped?: ReadonlySet<string>;
 }
 
-/** All nodes up, every check successful, every file 0. */
+/** The normal state: all nodes are up, all checks succeed, and all tracked files contain 0. */
 export const usualConditions: Conditions = { away: new Set(), unusual: new Map() };
 
-/** Something that happens to a cluster. `leaves` is a clean stop, `dies` an unexpected failure. */
+/** An event in a cluster. `leaves` is a clean shutdown of a node, and `dies` is an unexpected failure. */
 export type ClusterEvent =
   | { readonly kind: 'dies' | 'leaves' | 'returns'; readonly node: string }
   | { readonly kind: 'fails' | 'recovers'; readonly node: string; readonly object: ObjectName }
   | { readonly kind: 'writes'; readonly node: string; readonly object: ObjectName; readonly value: number };
 
-/** The state of an object: a file's value; for others 1 is success, 0 failure. */
+/** Returns the number in a tracked file. For any other tracked object, returns 1 for success and 0 for failure. */
 export function stateOf({ unusual, stopped }: Conditions, node: string, object: ObjectName): number {
   const key = objectKey(node, object);
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
@@ -51,7 +52,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   return { away, unusual };
 }
 
-/** Whether an event changes anything: a failed node does not fail again. */
+/** True if the event changes the conditions. For example, a node that is already down cannot fail again. */
 export function happens({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   if (!('object' in event)) return (event.kind === 'returns') === away.has(event.node);
   const key = objectKey(event.node, event.object);
@@ -65,91 +66,95 @@ export type TrackedKind = 'script' | 'interface' | 'process' | 'file' | 'bfd';
 export interface TrackedObject {
   readonly kind: TrackedKind;
   readonly name: string;
-  /** 0 is a hard condition: a failure means FAULT. */
+  /** The change of priority. With weight 0, a failure puts the instance into FAULT instead. */
   readonly weight: number;
   readonly reverse: boolean;
-  /** The entry gives its own weight, which decides what a sync group makes of a file. */
+  /** True if the track entry specifies its own weight. That decides how a sync group treats a tracked file. */
   readonly ownWeight?: boolean;
-  /** Always down: a BFD session that Keepalived does not open. */
+  /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: boolean;
   /**
-   * The check stops Keepalived, which gives the addresses up as with weight 0. Pacemaker sees only its result: a failure
-   * with this weight, or always a success.
+   * Set for a check that stops Keepalived, which releases the VIPs just as weight 0 would. Pacemaker sees only the exit
+   * code of the check. The value is the weight of a failure in Pacemaker, or `success` if the check always succeeds
+   * there.
    */
   readonly inPacemaker?: number | 'success';
-  /** The service for which it asks, and for nothing else. */
+  /** The service that the check tests, if it tests nothing else. */
   readonly asks?: string;
-  /** Notify scripts stop the service for which it asks on a node without the addresses. */
+  /** Set if notify scripts stop the checked service on nodes that do not hold the VIPs. */
   readonly stopped?: StoppedService;
-  /** The entry and the definition. */
+  /** The source positions of the track entry and of the object's definition. */
   readonly from: readonly Span[];
 }
 
-/** A service that runs only with addresses. */
+/** A service that notify scripts stop, so that it runs only on the node that holds the VIPs. */
 export interface StoppedService {
   readonly unit: string;
-  /** The first state in which a notify script stops it. */
+  /** The first of the states BACKUP, FAULT and STOP in which a notify script stops the service. */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** Whether the scripts are those of the same contender; else it runs with the addresses of another one. */
+  /** True if the notify script belongs to the instance or sync group that tracks the service, not to another one. */
   readonly isOwn: boolean;
-  /** The check has its name, but may ask for something else. */
+  /** True if the check only mentions the name of the service, and may really test something else. */
   readonly isGuess: boolean;
-  /** The check fails before a node that has just started can become master. */
+  /** True if the check fails before a node that has just started can become master. */
   readonly isNoticedFirst: boolean;
-  /** The notify script, and the line in its file that stops the service. */
+  /** The source positions of the notify directive, and of the line in the script that stops the service. */
   readonly by: readonly Span[];
 }
 
-/** An instance as one node runs it, as far as the election goes. */
+/** The settings of one VRRP instance on one node that affect the election of the master. */
 export interface ElectionMember {
-  /** Its name in the cluster, which the nodes share. */
+  /** The name of the instance in the cluster. It is the same on all nodes. */
   readonly instance: string;
-  /** 255: the address owner. */
+  /** The configured priority. The value 255 marks the address owner. */
   readonly priority: number;
   /** False if nopreempt is in effect. */
   readonly preempts: boolean;
-  /** It is master when Keepalived starts, even if another node is; then their adverts decide. */
+  /** True if the instance starts as master even when another node is master. Their adverts then decide who stays. */
   readonly takesAtStart?: boolean;
-  /** As address owner and master it gives way to the first advert of another owner. */
+  /** True if this address owner stops being master when it receives an advert from another address owner. */
   readonly givesWayToOwner?: boolean;
   readonly preemptDelayMs: number;
   readonly version: 2 | 3;
   readonly advertIntervalMs: number;
   readonly downTimerAdverts: number;
   readonly virtualRouterId: number;
-  /** Addresses in its adverts, in one notation, sorted; empty if the release accepts adverts with others. */
+  /**
+   * The addresses in the instance's adverts, normalised and sorted. The list is empty if the release does not compare
+   * the addresses in adverts.
+   */
   readonly advertised: readonly string[];
-  /** Primary address that it sends from, where the configuration tells it. */
+  /** The source address of the adverts, if the configuration specifies it. */
   readonly sourceAddress?: bigint;
   readonly tracked: readonly TrackedObject[];
-  /** Interfaces that the instance uses, but tracks only if `tracked` or its sync group has an entry for them. */
+  /** Interfaces that the instance uses but does not track by default. A track entry may still name them. */
   readonly untrackedLinks?: readonly string[];
-  /** Its block's first line, then the lines that decide. */
+  /** The source positions of the instance's first line, and of the lines that affect the election. */
   readonly from: readonly Span[];
 }
 
-/** What changes state as one on a node: an instance by itself, or the members of a sync group. */
+/** A single instance, or all instances of a sync group, on one node. A contender changes state as a unit. */
 export interface Contender {
   readonly node: string;
   readonly members: readonly ElectionMember[];
-  /** Absent for an instance in no sync group. */
+  /** The settings of the sync group. They are absent if the instance is not in a sync group. */
   readonly syncGroup?: {
     readonly tracked: readonly TrackedObject[];
-    /** sync_group_tracking_weight */
+    /** True if the group has sync_group_tracking_weight, so the weights of its members' checks apply. */
     readonly countsMemberWeights: boolean;
     readonly from: readonly Span[];
   };
 }
 
-/** All contenders that meet in an election, directly or through a sync group. */
+/** All contenders that compete for the same VIPs, directly or because a sync group links their instances. */
 export interface ElectionGroup {
   readonly name: string;
   readonly contenders: readonly Contender[];
-  /** False leaves priorities as the weights make them. Keepalived keeps them between 1 and 254. */
+  /** If this is false, effective priorities are not limited to the range 1 to 254 as they are in Keepalived. */
   readonly clamps?: false;
 }
 
-/** The election with other tracked objects, of members and of sync groups. */
+/** Returns a copy of the election group with `change` applied to the tracked objects of each member and sync group. */
 export function withTracked(
   group: ElectionGroup,
   change: (tracked: readonly TrackedObject[]) => readonly TrackedObject[],
@@ -165,11 +170,11 @@ export function withTracked(
 const isOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
 /**
- * The objects that affect a member, with their effective weights. An owner drops weighted entries. A member of a sync
- * group does too unless the group counts its members' weights; only a file with its type's default weight becomes a hard
- * condition, an interface keeps its weight (Keepalived says that it ignores it, and does not), and so does a process
- * (measured with 2.2.7).
- * Entries of the group hold for every member, hard if one of them is an owner.
+ * Returns the tracked objects that affect an instance, with their effective weights (measured with 2.2.7).
+ * An address owner ignores its weighted entries. So does a member of a sync group without sync_group_tracking_weight,
+ * with two exceptions. Interfaces and processes keep their weights, although Keepalived logs the opposite for
+ * interfaces. A file whose entry has no weight of its own gets weight 0.
+ * The entries of the sync group apply to every member. They get weight 0 if any member is an address owner.
  */
 export function countedObjects(contender: Contender, member: ElectionMember): readonly TrackedObject[] {
   const { syncGroup, members } = contender;
@@ -182,13 +187,13 @@ export function countedObjects(contender: Contender, member: ElectionMember): re
   });
   const hard = members.some(isOwner);
   const shared = (syncGroup?.tracked ?? []).map((object) => (hard ? { ...object, weight: 0 } : object));
-  // An object that member and group both track is used once.
+  // If both the instance and its sync group track an object, only the entry of the instance is used.
   const isKnown = ({ kind, name }: TrackedObject) =>
     own.some((object) => object.kind === kind && object.name === name);
   return [...own, ...shared.filter((object) => !isKnown(object))];
 }
 
-/** What one object does to a member: a change of its priority, or FAULT. */
+/** Returns the effect of one tracked object on an instance: a change of priority, or `fault`. */
 export function adjustmentOf(
   { kind, weight, reverse }: Pick<TrackedObject, 'kind' | 'weight' | 'reverse'>,
   state: number,
@@ -210,12 +215,12 @@ function adjustments(contender: Contender, member: ElectionMember, conditions: C
   );
 }
 
-/** Whether the contender is in FAULT: one member in FAULT puts its whole sync group there. */
+/** True if the contender is in FAULT. One member in FAULT puts its whole sync group into FAULT. */
 export function isInFault(contender: Contender, conditions: Conditions): boolean {
   return contender.members.some((member) => adjustments(contender, member, conditions).includes('fault'));
 }
 
-/** The member's priority, and what its objects add to it and take from it now. */
+/** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
 export function priorityTerms(
   contender: Contender,
   member: ElectionMember,
@@ -225,7 +230,7 @@ export function priorityTerms(
   return [member.priority, ...terms.flatMap((term) => (term === 'fault' || term === 0 ? [] : term))];
 }
 
-/** What the member's adverts carry: its priority with all adjustments, never below 1 or, by weights, above 254. */
+/** Returns the priority that an instance advertises. Adjustments cannot move it below 1 or above 254. */
 export function effectivePriority(
   { clamps }: Pick<ElectionGroup, 'clamps'>,
   contender: Contender,
@@ -237,12 +242,15 @@ export function effectivePriority(
   return clamps === false ? total : Math.max(1, Math.min(254, total));
 }
 
-/** Whether a node drops adverts with other addresses than its own: from 2.3.3 on it only reports them (vrrp_check_packet). */
+/**
+ * True if the release drops adverts that list other addresses than its own. Since 2.3.3, Keepalived only logs the
+ * difference (see vrrp_check_packet).
+ */
 export function comparesAddresses(release: Release): boolean {
   return !isAtLeast(release, '2.3.3');
 }
 
-/** Whether an instance is master as soon as Keepalived runs, even if another node is: from 2.0.0 on only an address owner. */
+/** True if an instance starts as master even when another node is master. Since 2.0.0, only an address owner does. */
 export function startsAsMaster(
   { state, priority }: Pick<VrrpInstance, 'state' | 'priority'>,
   release: Release,
@@ -251,44 +259,43 @@ export function startsAsMaster(
 }
 
 /**
- * Whether an address owner that is master gives way to the first advert of another one: it lowers its own priority (run with
- * 2.2.7). In the releases before and after these the higher source address decides, as for any equal priorities
- * (vrrp_state_master_rx).
+ * True if an address owner that is master lowers its priority when another owner sends an advert (tested with 2.2.7).
+ * In earlier and later releases, the node with the higher source address wins, as it does for any equal priorities (see
+ * vrrp_state_master_rx).
  */
 export function ownersGiveWay(release: Release): boolean {
   return isAtLeast(release, '2.0.0') && !isAtLeast(release, '2.3.3');
 }
 
-/** A check whose service the contender's own notify scripts stop. */
+/** A check of a service that is stopped by the notify scripts of the same instance or sync group. */
 type OwnCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
-/** What the instances of a node and their sync group track. */
+/** Returns all objects that the instances of a contender, or their sync group, track. */
 export function trackedBy({ members, syncGroup }: Contender): readonly TrackedObject[] {
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
-/** Without those that may ask for something else. */
+/** Returns the checks that certainly test a service which the contender's own notify scripts stop. */
 function ownChecks(contender: Contender): OwnCheck[] {
   return trackedBy(contender).filter(
     (object): object is OwnCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
 }
 
-/** The election as if every service ran on every node. */
+/** Returns a copy of the election group that assumes that every service runs on every node. */
 export function withAllServices(group: ElectionGroup): ElectionGroup {
   return withTracked(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
-/** Whether notify scripts of the group stop a service for which its checks ask. */
+/** True if the notify scripts of the group stop a service that its own checks test. */
 export function stopsServices({ contenders }: ElectionGroup): boolean {
   return contenders.some((contender) => ownChecks(contender).length > 0);
 }
 
 /**
- * The checks that fail since notify scripts have stopped their service. A master has started it. In BACKUP and FAULT nothing
- * starts what has been stopped there: a node in FAULT does not leave it.
- *
- * @param when at once: only those that fail before a backup becomes master
+ * Returns the keys of the checks that fail because a notify script has stopped their service. The service always runs
+ * on a master. Nothing restarts it in BACKUP or FAULT, so a node that the check has put into FAULT stays there.
+ * @param when - With `at once`, only the checks that fail before a backup can become master are added.
  */
 export function stoppedServices(
   group: ElectionGroup,
@@ -317,7 +324,10 @@ export function isSame(
   return one.size === other.size && [...one].every((key) => other.has(key));
 }
 
-/** Those that still do not run: somebody starts a service whose check succeeds again, and a node that returns starts its own. */
+/**
+ * Returns the checks whose service is still stopped after an event. A service counts as started again when its check
+ * has recovered or its node has come back.
+ */
 export function stillStopped(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
@@ -333,9 +343,9 @@ export function stillStopped(
 }
 
 /**
- * The conditions of a group after an event: what its own notify scripts have stopped, and what those of other groups have.
- *
- * @param own what they had stopped before
+ * Returns the conditions that apply to one election group after an event. They include the services that its own notify
+ * scripts have stopped, and those that the scripts of other groups have stopped.
+ * @param own - The checks whose service the group's own notify scripts had stopped before the event.
  */
 export function conditionsFor(
   { contenders }: ElectionGroup,
@@ -353,10 +363,13 @@ export function conditionsFor(
   return { ...now, stopped: new Set([...stillStopped(own, before, now), ...ofOthers]) };
 }
 
-/** What a node's timers depend on. */
+/** The settings of an instance that determine its VRRP timers. */
 type Timers = Pick<ElectionMember, 'version' | 'advertIntervalMs' | 'downTimerAdverts'>;
 
-/** How much longer a lower priority waits: (256 − priority)/256 seconds (VRRP 2) or advert intervals (VRRP 3). */
+/**
+ * Returns the VRRP skew time, which makes a lower priority wait longer. It is (256 − priority) / 256, in seconds for
+ * VRRP 2 and in advert intervals for VRRP 3.
+ */
 export function skewMs(
   { version, advertIntervalMs }: Pick<Timers, 'version' | 'advertIntervalMs'>,
   priority: number,
@@ -365,34 +378,34 @@ export function skewMs(
   return ((256 - priority) / 256) * unitMs;
 }
 
-/** How long a node waits for an advert before it takes over, by its own advert interval. */
+/** Returns how long a backup waits for an advert before it takes over, based on its own advert interval. */
 export function masterDownMs(timers: Timers, priority: number): number {
   return timers.downTimerAdverts * timers.advertIntervalMs + skewMs(timers, priority);
 }
 
-/** Contenders that are master: their places in the group's list, in rising order. */
+/** The indexes of the contenders that are master, in ascending order. */
 export type Masters = readonly number[];
 
-/** A state in which nothing changes until something happens. */
+/** A stable result of an election, which lasts until the next event. */
 export interface Settled {
   readonly masters: Masters;
-  /** Time from the event until then, by the timers alone, at most. */
+  /** The longest time that the VRRP timers need to reach this state after the event. */
   readonly withinMs: number;
-  /** Checks whose service the group's notify scripts have stopped. */
+  /** The keys of the checks whose service the group's notify scripts have stopped. */
   readonly stopped?: ReadonlySet<string>;
 }
 
 interface SettleOptions {
-  /** The master announced its stop with an advert of priority 0: its peers wait only for the skew time. */
+  /** True if the master announced its shutdown with an advert of priority 0. Its peers then wait only the skew time. */
   readonly saidGoodbye?: boolean;
   /** Nodes on which Keepalived has just started. */
   readonly started?: readonly string[];
 }
 
 /**
- * The result of an election under new conditions: every state in which it may settle. There is one, except where
- * Keepalived's result depends on more than the configuration (which of two equal nodes times out first). None: it never
- * settles.
+ * Runs the election under new conditions, and returns every stable state that it can reach. Usually there is one. There
+ * are several if the result depends on timing, for example on which of two equal nodes times out first. The list is
+ * empty if the election never becomes stable.
  */
 export function settle(
   group: ElectionGroup,
@@ -405,7 +418,7 @@ export function settle(
   return elect(group, ready, before, options).flatMap((end) => {
     const stopped = stoppedServices(group, ready, end.masters);
     if (end.masters.join() === before.join() && isSame(stopped, ready.stopped)) return { ...end, stopped };
-    // What has been started and stopped changes priorities, and perhaps the result.
+    // Notify scripts have started or stopped services. That changes the priorities, so the election runs again.
     return settle(group, { ...ready, stopped }, end.masters).map((later) => ({
       ...later,
       withinMs: end.withinMs + later.withinMs,
@@ -443,7 +456,7 @@ function elect(
   return [...ends.values()];
 }
 
-/** The nodes that are master of something in a group. */
+/** Returns the sorted names of the nodes that are master of at least one instance in the group. */
 export function activeNodesIn({ contenders }: ElectionGroup, masters: Masters): readonly string[] {
   return [...new Set(masters.flatMap((index) => contenders[index]?.node ?? []))].sort();
 }
@@ -451,7 +464,7 @@ export function activeNodesIn({ contenders }: ElectionGroup, masters: Masters): 
 interface Entry {
   readonly contender: Contender;
   readonly able: boolean;
-  /** By instance. */
+  /** The members of the contender with their effective priorities, by instance name. */
   readonly members: ReadonlyMap<string, { readonly member: ElectionMember; readonly priority: number }>;
 }
 
@@ -477,7 +490,7 @@ class Round {
     return this.entries[index]?.able ?? false;
   }
 
-  /** What a state may turn into; nothing if it lasts. */
+  /** Returns the states that can follow the given state. The list is empty if the state is stable. */
   next({ masters, withinMs }: Settled): Settled[] {
     const yielding = masters.filter((index) => masters.some((other) => this.yields(index, other)));
     if (yielding.length > 0) {
@@ -485,7 +498,7 @@ class Round {
         masters: masters.filter((index) => !gone.includes(index)),
         withinMs,
       });
-      // Where each would give way to another, the first advert decides.
+      // If every master would yield to another one, the first advert decides, so any of them may step down.
       return yielding.length < masters.length
         ? [without(yielding)]
         : yielding.map((master) => without([master]));
@@ -497,14 +510,17 @@ class Round {
     const waits = wanting.map((index) => this.waitMs(index, masters));
     const shortest = Math.min(...waits);
     const first = wanting.filter((_, place) => waits[place] === shortest);
-    // Among those that wait equally long any may be first, and the others accept its advert: addresses have no effect here.
+    // Any of the backups with the shortest wait may advertise first. The others accept its advert, whatever their
+    // source addresses are.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
     }));
   }
 
-  /** A master gives way to a better advert, on any of its instances: the whole sync group goes back. */
+  /**
+   * True if one master steps down because of another master's advert. One losing instance demotes its whole sync group.
+   */
   private yields(index: number, other: number): boolean {
     return this.pairs(index, other).some(([own, heard]) => {
       if (own.priority !== heard.priority) return own.priority < heard.priority;
@@ -514,12 +530,12 @@ class Round {
     });
   }
 
-  /** Then it sends the first advert. */
+  /** True if Keepalived has just started on this node. Such a node advertises first. */
   private hasStarted(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
-  /** A backup takes over when all its instances want to: none of them receives adverts from a master that it accepts. */
+  /** True if a backup takes over. That requires that none of its instances accepts any current master. */
   private wants(index: number, masters: Masters): boolean {
     return masters.every((master) =>
       this.pairs(index, master).every(([own, heard]) => own.member.preempts && own.priority > heard.priority),
@@ -537,7 +553,7 @@ class Round {
     );
   }
 
-  /** The members of two contenders that meet: those of one instance, on different nodes, of which the first hears the other. */
+  /** Pairs the instances of two contenders on different nodes, wherever the first accepts the adverts of the second. */
   private pairs(index: number, other: number) {
     const [own, heard] = [this.entries[index], this.entries[other]];
     if (!own || !heard || own.contender.node === heard.contender.node) return [];
@@ -549,8 +565,8 @@ class Round {
 }
 
 /**
- * Whether a node accepts another's adverts: not with another identifier or version, with other addresses than its
- * own, or, in version 2, with another interval.
+ * True if the receiver accepts the adverts of the sender. Both must have the same virtual router ID, VRRP version and
+ * addresses. In version 2, they must also have the same advert interval.
  */
 function hears(receiver: ElectionMember, sender: ElectionMember): boolean {
   if (receiver.virtualRouterId !== sender.virtualRouterId || receiver.version !== sender.version)

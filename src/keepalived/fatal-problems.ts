@@ -9,7 +9,7 @@ import { argumentOf, argumentSpan, type BoundDirective, childrenNamed } from './
 import { addressKey, isLinkLocal } from './words/ip-address.ts';
 import { canBeInterface } from './words/reading-log.ts';
 
-/** What makes Keepalived exit instead of running an instance. */
+/** Reports the instance settings that make Keepalived exit. */
 export function fatalProblems(
   instances: readonly VrrpInstance[],
   { dynamicInterfaces }: GlobalDefinitions,
@@ -32,7 +32,7 @@ export function fatalProblems(
   return [...others.flat(), ...twins];
 }
 
-/** A keyword without its value has been reported already. */
+/** True if the instance has this keyword without a value. Another message has already reported that. */
 function lacksValue({ directive }: VrrpInstance, keyword: string): boolean {
   return directive.children.some(
     ({ directive: line }) => line.words[0].value === keyword && line.words.length === 1,
@@ -43,7 +43,10 @@ function lastLine({ directive }: VrrpInstance, keyword: string): BoundDirective 
   return directive.children.findLast((child) => child.directive.words[0].value === keyword);
 }
 
-/** Where a value is at fault: on its line, else on one that was probably meant to be it, whose message is about the same mistake. */
+/**
+ * Returns the position for an error about a keyword's value. That is the keyword's line, or a line with a misspelling
+ * of the keyword, or else the first line of the instance.
+ */
 function placeOfValue(instance: VrrpInstance, keyword: string): Span {
   const given = lastLine(instance, keyword);
   if (given) return argumentSpan(given);
@@ -64,7 +67,7 @@ function routerIdProblem(instance: VrrpInstance): Diagnostic | [] {
   });
 }
 
-/** A name that no interface can have, such as an alias's, is missing on every host. */
+/** Reports a `dev` option that cannot name an interface on any host, such as the alias eth0:1. */
 function deviceProblem({ addresses }: VrrpInstance): Diagnostic | [] {
   const found = addresses.find(({ device }) => device !== undefined && !canBeInterface(device));
   const { words } = found?.from.directive ?? { words: [] };
@@ -81,12 +84,15 @@ function deviceProblem({ addresses }: VrrpInstance): Diagnostic | [] {
   });
 }
 
-/** Up to 2.0 every instance needs one; 2.2.5 to 2.2.7 ask for it before they know that the instance is unicast (source: chk_min_cfg). */
+/**
+ * True if the release requires an interface even for a unicast instance. All releases up to 2.0 do. 2.2.5 to 2.2.7
+ * check for the interface before they detect that the instance is unicast (see chk_min_cfg).
+ */
 function alwaysNeedsInterface(release: Release): boolean {
   return !isAtLeast(release, '2.1.0') || (isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.2.8'));
 }
 
-/** What is meant to run without an interface, and does in other releases. */
+/** Warns about a unicast instance without an interface, which only some releases of Keepalived can run. */
 function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLocal = source !== undefined && isLinkLocal(source);
@@ -116,14 +122,14 @@ function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: b
     detail,
     at: placeOfValue(instance, 'interface'),
     help: given ? 'give the name of a network interface' : 'add: interface NAME',
-    // As `ip` prints it.
+    // The name may have been copied from the output of `ip`, which prints a colon after it.
     suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },
   });
 }
 
 function addressProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
   if (instance.addresses.some(({ excluded }) => !excluded)) return [];
-  // Strict mode clears it (run with 2.2.8, 2.3.4 and 2.4.3).
+  // Strict mode overrides no_virtual_ipaddress (tested with 2.2.8, 2.3.4 and 2.4.3).
   const mayLackOne = childrenNamed(instance.directive, 'no_virtual_ipaddress').length > 0;
   if (mayLackOne && !instance.strict.value) return [];
   const needed =
@@ -143,7 +149,10 @@ function addressProblem(instance: VrrpInstance, release: Release): Diagnostic | 
   });
 }
 
-/** Strict mode refuses unicast on an interface, except where the check comes before Keepalived has seen the peers (2.2.5 to 2.3). */
+/**
+ * Reports unicast peers in strict mode, which Keepalived refuses if the instance has an interface. Releases 2.2.5 to
+ * 2.3 accept them, because they run the check before they have read the peers.
+ */
 function strictProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
   const checksTooEarly = isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.4.0');
@@ -156,7 +165,10 @@ function strictProblem(instance: VrrpInstance, release: Release): Diagnostic | [
   });
 }
 
-/** Unicast and multicast are two spaces of identifiers; multicast has one for each interface and group. */
+/**
+ * Returns a key that is equal for instances whose virtual router IDs can conflict. Unicast and multicast instances
+ * never conflict. Multicast instances conflict only on the same interface and multicast group.
+ */
 function identifierSpace(instance: VrrpInstance): string {
   const { family, virtualRouterId, unicastPeers, multicastGroup } = instance;
   const group = multicastGroup.value ? addressKey(multicastGroup.value) : '';
@@ -164,7 +176,10 @@ function identifierSpace(instance: VrrpInstance): string {
   return `${virtualRouterId.value} ${family} ${place}`;
 }
 
-/** Whether two instances of one space cannot be told apart: unicast, those between the same two addresses. */
+/**
+ * True if two instances with the same virtual router ID conflict. Unicast instances conflict only if they have the same
+ * source address and a common peer.
+ */
 function inConflict(one: VrrpInstance, other: VrrpInstance): boolean {
   if (one.virtualRouterId.value === 0) return false;
   if (one.unicastPeers.length === 0) return true;
@@ -183,7 +198,7 @@ function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
   const place = ({ virtualRouterId, directive }: VrrpInstance) =>
     (virtualRouterId.from ?? directive).directive.span;
   const isUnicast = instance.unicastPeers.length > 0;
-  // The nodes of one instance differ in these.
+  // If state or priority differ, the two blocks are probably one instance as configured for two nodes.
   const areNodes =
     instance.state.value !== twin.state.value || instance.priority.value !== twin.priority.value;
   return report(keepalivedFindings.fatalValue, {
@@ -200,9 +215,9 @@ function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
 }
 
 /**
- * Keepalived's parent starts the VRRP process only if it sees something for it. It does not read blocks that are not its
- * own, but counts their braces: after a } that is missing it sees nothing more, while the VRRP process itself would still
- * find instances, because a block's own keywords tell it where to continue (measured with 2.2.7).
+ * Reports a missing } that prevents Keepalived from starting its VRRP process (measured with 2.2.7). The parent process
+ * starts the VRRP process only if it finds a VRRP block. It skips other blocks by counting braces, so it finds nothing
+ * after a missing }. This happens even though the VRRP process itself could read the instances.
  */
 export function parentProblem(
   ast: ConfigurationAst,
@@ -223,10 +238,10 @@ export function parentProblem(
   });
 }
 
-/** Whatever makes the parent start the VRRP process. */
+/** The top-level keywords that make Keepalived's parent process start the VRRP process. */
 const startsVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
-/** Goes through the lines as the parent does, which reads global_defs and nothing else that has a block. */
+/** True if Keepalived's parent process finds a VRRP block. The parent reads global_defs and skips all other blocks. */
 function parentSees(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;
   let skipped = 0;

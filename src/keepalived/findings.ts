@@ -1,6 +1,6 @@
 import { findings } from '../../grammar/source/diagnostic.ts';
 
-/** What can be said about one node's configuration as Keepalived understands it. */
+/** The messages about how Keepalived interprets the configuration of one node. */
 export const keepalivedFindings = findings({
   unknownKeyword: `KP101 warning: Keepalived does not know this keyword here
     Keepalived ignores a line with an unknown keyword. Since 1.2.20, it also logs the keyword. Each keyword is valid only inside its own block. kp2pcm does not translate the line.`,

@@ -25,7 +25,7 @@ import {
   type Setting,
 } from './words/reading-log.ts';
 
-/** What global_defs says for VRRP. */
+/** The settings in global_defs that affect VRRP. */
 export type GlobalDefinitions = ReturnType<typeof readGlobals>;
 
 /** Reads the global_defs blocks, which Keepalived merges. */
@@ -35,13 +35,13 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
   };
   const flag = (keyword: string) => log.isOn(globals, keyword);
   const bool = (keyword: string) => log.last(globals, keyword, false, readBoolean);
-  // Up to 2.2 `vrrp_strict off` is vrrp_strict.
+  // Up to 2.2, Keepalived ignores the argument of these keywords, so `vrrp_strict off` turns strict mode on.
   const boolFrom23 = isAtLeast(log.release, '2.3.0') ? bool : flag;
   const [alertOfAll, alertOfVrrp] = [bool('smtp_alert'), bool('smtp_alert_vrrp')];
   const interval = (keyword: string) => log.last(globals, keyword, 0, readSecondsMs);
   const vmacPrefix = firstLine(globals, 'vmac_prefix', log);
   const version = log.last(globals, 'vrrp_version', 2, readLenientWhole);
-  // Of these only repeated lines and wrong values matter.
+  // The following values are not used. They are read only to report repeated lines and invalid values.
   firstLine(globals, 'vmac_addr_prefix', log);
   for (const keyword of ['log_unknown_vrids', 'fifo_write_vrrp_states_on_reload', 'vrrp_check_unicast_src'])
     flag(keyword);
@@ -55,19 +55,19 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
       ipv4: readGroup(globals, 'vrrp_mcast_group4', 'ipv4', '224.0.0.18', log),
       ipv6: readGroup(globals, 'vrrp_mcast_group6', 'ipv6', 'ff02::12', log),
     },
-    /** What an instance without strict_mode has. */
+    /** The default strict mode for instances that do not set strict_mode. */
     strict: boolFrom23('vrrp_strict'),
     smtpAlert: alertOfVrrp.from ? alertOfVrrp : alertOfAll,
     notifiesPriorityChanges: bool('vrrp_notify_priority_changes'),
-    /** Interfaces need not exist. */
+    /** True if Keepalived accepts interfaces that do not exist yet. */
     dynamicInterfaces: flag('dynamic_interfaces'),
-    /** Of static addresses without dev. */
+    /** The interface for static addresses that have no `dev` option. */
     defaultInterface: log.last(globals, 'default_interface', 'eth0', (line) => {
       const name = argumentOf(line);
       return name === '' ? { problem: 'no name is given' } : { value: name };
     }),
     startupDelayMs: interval('vrrp_startup_delay'),
-    /** From 2.4 on; counted from the boot. */
+    /** The time after the system boot before VRRP starts. The keyword exists since 2.4. */
     delayAfterBootMs: interval('vrrp_delay_after_boot'),
     vmacPrefix: { value: vmacPrefix ? argumentOf(vmacPrefix) : 'vrrp', from: vmacPrefix },
     notifyFifo: readFifo(globals, 'notify_fifo', log),
@@ -77,7 +77,7 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
     shutdownScript: readTimedScript(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,
     downTimerAdverts: log.last(globals, 'vrrp_down_timer_adverts', 3, readLenientWhole),
-    /** Up to 1.2 there is no other user than root. */
+    /** The default user for scripts. Releases up to 1.2 run all scripts as root. */
     scriptUser:
       scriptUser.from || !isAtLeast(log.release, '1.3.0')
         ? scriptUser
@@ -85,7 +85,7 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
   };
 }
 
-/** The first line with a value, which is used. */
+/** Returns the first line that has this keyword and a value. Keepalived ignores the later lines. */
 function firstLine(globals: BlockContent, keyword: string, log: ReadingLog): BoundDirective | undefined {
   const lines = childrenNamed(globals, keyword).filter(({ directive }) => directive.words.length > 1);
   return log.first({ children: lines }, keyword, (line) => ({ value: line }));
@@ -106,12 +106,13 @@ function readGroup(
   });
 }
 
-/** What runs, or belongs to a user: with its first line that names none Keepalived chooses the default. */
+/** Matches the keywords that need a user. Keepalived chooses its default user at the first of them that names none. */
 const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
- * With enable_script_security the default is one account, and nobody else where that is missing: Keepalived then drops the
- * script (source: from 1.3.6 on; run with 2.2.7). It chooses only once, so a line before may have made it root.
+ * Returns the default script user that enable_script_security imposes, which is keepalived_script. If that account is
+ * missing, Keepalived drops the script instead of using root (since 1.3.6, tested with 2.2.7). Keepalived chooses the
+ * default user only once, so an earlier line may already have selected root.
  */
 function secureUser(lines: readonly BoundDirective[], release: Release): Setting<ScriptUser> | undefined {
   const from = lines.find(({ directive }) => {
@@ -123,7 +124,7 @@ function secureUser(lines: readonly BoundDirective[], release: Release): Setting
   return isSecure && isAtLeast(release, '1.3.6') ? { value: { user: 'keepalived_script' }, from } : undefined;
 }
 
-/** The user that a line names, else the script_user before it. */
+/** Returns the user that a line names, or else the user from the last script_user line before it. */
 function userOf(
   [user, group]: readonly string[],
   line: BoundDirective,
@@ -154,7 +155,7 @@ function readTimedScript(globals: BlockContent, keyword: string, log: ReadingLog
   return script && { ...script, timeoutSeconds: timeout.value };
 }
 
-/** A pipe that Keepalived writes state changes to, and what reads them there. */
+/** Reads the path of a notify FIFO, to which Keepalived writes state changes, and the script that reads the FIFO. */
 function readFifo(globals: BlockContent, keyword: string, log: ReadingLog) {
   const line = firstLine(globals, keyword, log);
   const script = readScript(globals, `${keyword}_script`, log);

@@ -11,15 +11,15 @@ import type { BfdInstance, TrackedFile, TrackedProcess } from './tracking/tracke
 import type { VrrpScript } from './tracking/vrrp-script.ts';
 import type { BoundDirective } from './words/bound-directive.ts';
 
-/** One node's configuration as Keepalived understands it. */
+/** The configuration of one node, as Keepalived interprets it. */
 export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
-  /** The node's name. */
+  /** The name of the node. */
   readonly node: string;
-  /** Name of its main file. */
+  /** The name of the node's main configuration file. */
   readonly file: string;
-  /** The release of Keepalived as which it is read. */
+  /** The release of Keepalived whose rules were used to read the configuration. */
   readonly release: Release;
-  /** Whether a file that it includes could not be read. */
+  /** True if an included file could not be read. */
   readonly lacksFiles: boolean;
   readonly directives: readonly BoundDirective[];
   readonly globals: GlobalDefinitions;
@@ -29,72 +29,78 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly bfdInstances: readonly BfdInstance[];
   readonly instances: readonly VrrpInstance[];
   readonly syncGroups: readonly SyncGroup[];
-  /** Absent where nobody has looked for them. */
+  /**
+   * The scripts that start or stop Keepalived. This and the next three fields are absent until the scripts are
+   * analysed.
+   */
   readonly actingScripts?: readonly ActingScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
   readonly scriptServices?: readonly ScriptService[];
   readonly storage?: NodeStorage;
-  /** Directives that Keepalived does nothing with, and why. */
+  /** The directives that Keepalived ignores, each with the reason. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
-  /** Passwords, of which nothing is left in all the rest. */
+  /** The passwords in the configuration. The directives contain only a mask in their place. */
   readonly secrets: readonly string[];
-  /** The same by their places, for comparing nodes. No output may have them. */
+  /** The passwords by source position, which are used to compare nodes. They must not appear in any output. */
   readonly passwords: ReadonlyMap<string, string>;
 }
 
-// The types of the parts stand beside the readers from which they are inferred. Later stages find them here.
+// These types are inferred from their reader functions. They are re-exported so that later stages need one import.
 export type { VirtualAddress } from './instances/virtual-address.ts';
 export type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 export type { ScriptUser } from './tracking/vrrp-script.ts';
 export type { GlobalDefinitions, NotifyScript, SyncGroup, VrrpInstance, VrrpScript };
 
-/** What a script does to Keepalived itself. */
+/** A command in a script that starts or stops Keepalived itself. */
 export interface KeepalivedCall {
-  /** A restart is a start. */
+  /** The action of the command. A restart counts as a start. */
   readonly verb: 'start' | 'stop';
-  /** Counted from 1. */
+  /** The line of the command in the script, counted from 1. */
   readonly line: number;
-  /** Whether the script ends with an error after it. */
+  /** True if the script exits with an error after the command. */
   readonly fails: boolean;
 }
 
-/** A command of the configuration that starts or stops Keepalived itself. */
+/** A check or notify script in the configuration that starts, stops or tests Keepalived itself. */
 export interface ActingScript {
-  /** `vrrp_script chk_db`, `notify_fault of VI_1`. */
+  /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
-  /** Of a vrrp_script. */
+  /** The name of the check, if the script is a check. */
   readonly check?: string;
-  /** Of a notify_down. */
+  /** The real server, if the script is its notify_down. */
   readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
-  /** Undefined: its files are not known. */
+  /** The action of the script on Keepalived. It is undefined if the script's files are not available. */
   readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
-  /** The place in its file. */
+  /** The position of the command in the script file. */
   readonly at?: Span;
 }
 
-/** A notify script that stops a service on a node without the addresses. */
+/** Describes a service that a notify script stops when the node does not hold the VIPs. */
 export interface ServiceStop {
   readonly unit: string;
-  /** The first state without them in which it does. */
+  /** The first of the states BACKUP, FAULT and STOP in which the script stops the service. */
   readonly state: 'backup' | 'fault' | 'stop';
   readonly from: BoundDirective;
-  /** In FAULT another script starts it again. */
+  /** True if a notify script starts the service again in the FAULT state. */
   readonly startsInFault: boolean;
-  /** The place in its file. */
+  /** The position of the stop command in the script file. */
   readonly at?: Span;
 }
 
-/** A check that fails where notify scripts have stopped its service. */
+/** A check that fails on the nodes where a notify script has stopped its service. */
 export interface StoppedCheck {
   readonly kind: 'script' | 'process';
   readonly name: string;
-  /** The block of the instance or sync group with the notify script. */
+  /** The block of the instance or sync group that has the notify script. */
   readonly owner: BoundDirective;
   readonly stop: ServiceStop;
-  /** Whether it asks for nothing else, or only has the name of the service or asks this node. */
+  /**
+   * `only` means that the check tests just this service, and `also` that it tests more. `perhaps` means that it only
+   * mentions the service, or connects to the local host.
+   */
   readonly asks: Answer;
-  /** How long after the stop it fails. */
+  /** The time between the stop of the service and the failure of the check. */
   readonly failsAfterMs: number;
 }
 
@@ -108,14 +114,14 @@ export interface ScriptService {
   readonly unit: string;
 }
 
-/** What is known about the disks and the NFS exports of a node. The lists are empty without a copy of its files. */
+/** The known mounts and NFS exports of a node. The lists are empty if no copy of the node's files was given. */
 export interface NodeStorage {
   readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;
   readonly fstab: readonly MountEntry[];
   readonly exports: readonly ExportEntry[];
 }
 
-/** A command that a notify script runs. `other` is any command that may do something else, or an unknown file. */
+/** A storage command in a notify script. The kind `other` stands for an unrecognised command or an unknown file. */
 export type StorageCommand =
   | ({ readonly kind: 'mount' } & Partial<MountEntry>)
   | { readonly kind: 'unmount'; readonly target: string }

@@ -3,7 +3,7 @@ import { codesOf, type Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from './findings.ts';
 import { mistakeFindings } from './mistakes/findings.ts';
 
-/** What Keepalived ignores, or reads as something else, since it cannot use it as written. */
+/** The codes of the messages about text that Keepalived ignores, or reads differently than it is written. */
 const refused = codesOf(
   readerFindings.definitionNotSubstituted,
   readerFindings.undefinedDefinition,
@@ -40,8 +40,9 @@ const refused = codesOf(
   mistakeFindings.trackedNameMisspelt,
 );
 
-/** Whether a message is about a line that Keepalived does not use as written. */
+/** True if the message is about a line that Keepalived does not use as written. */
 export function isNotAsWritten({ code, suggestion }: Diagnostic): boolean {
-  // An address without any prefix length is taken as it is, one with a netmask is not.
+  // This code covers two cases. Keepalived refuses a netmask, which has a suggestion, but accepts a missing prefix
+  // length.
   return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);
 }

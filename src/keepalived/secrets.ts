@@ -1,23 +1,23 @@
 import { type ConfigurationAst, type Directive, mapDirectives, type Word } from '../../grammar/ast/nodes.ts';
 import { placeKey } from '../../grammar/source/diagnostic.ts';
 
-/** The replacement of a password from here on: no later stage has one that it could print. */
+/** The text that replaces every password, so that no later stage can print one. */
 export const maskedSecret = '********';
 
-/** The keyword, with the misspellings that people make. */
+/** Matches keywords that introduce a password, including common misspellings of auth_pass. */
 const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
 
 /**
- * Masks every word after auth_pass and after the keys of auth_hmac, wherever in the text they are: where braces are
- * missing Keepalived reads them as entries of a list, or as surplus words. Returns the passwords separately.
+ * Masks every word after auth_pass and after the keys of auth_hmac, and returns the passwords separately. The search
+ * covers the whole text, because a missing brace can move such a line into any block.
  */
 export function maskSecrets(ast: ConfigurationAst) {
-  /** Each secret word by its place, so that nodes can be compared. */
+  /** The secret words by source position, so that the passwords of different nodes can be compared. */
   const passwords = new Map<string, string>();
-  // With the keyword of the block around it.
+  // The callback also receives the keyword of the surrounding block.
   const statements = mapDirectives<string>(ast.statements, '', (directive, block) => {
     const { words } = directive;
-    // Braces in a password break it up: `auth_pass a{b}c`.
+    // Braces split a password such as `auth_pass a{b}c`, so a block after a password keyword is masked too.
     const last = words.at(-1)?.value ?? '';
     const inside = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
     return [maskDirective(directive, block, passwords), inside];
@@ -41,18 +41,18 @@ function maskDirective(directive: Directive, block: string, secrets: Map<string,
   return { ...directive, words: masked as [Word, ...Word[]], text };
 }
 
-/** A word, with or without quotes, that is no variable, file or other option. */
+/** Matches a word, quoted or not, that could be a literal password and not a variable, file name or option. */
 const value = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
 
 const name = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
 
 const after = (before: string, flags = 'gi') => new RegExp(`(${before})${value}`, flags);
 
-/** An option of some programs, which means something else to others. */
+/** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
 const option = (programs: string, letter: string) =>
   after(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?-${letter}`, 'g');
 
-/** A password that a command is given, and what stands before it. */
+/** The patterns that find passwords in a command. The first group of each is the text before the password. */
 const places = [
   after(String.raw`(?:^|[\s"'])--?[\w-]*(?:${name})(?:=|\s+)`),
   after(String.raw`\b\w*(?:${name}|rediscli_auth)=`),
@@ -62,15 +62,15 @@ const places = [
   option('curl|wget', String.raw`(?:u|-(?:proxy-)?user)[\s=]*["']?[^\s:"']+:`),
   option('mysql|maria', 'p'),
   option('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
-  // Of Galera clusters: user, password, and whether a donor counts.
+  // Galera's clustercheck takes the user as its first argument and the password as its second.
   after(String.raw`\bclustercheck\s+[^\s"'-]\S*\s+`),
   option('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
   option('ldap', String.raw`w\s*`),
 ];
 
-/** A line without the passwords that commands get in it, as far as their options and variables say so. */
+/** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function withoutCommandPasswords(line: string): string {
-  // Most lines are no commands.
+  // Most lines contain no option or assignment, so this quick test avoids the slower patterns.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
   return places.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }

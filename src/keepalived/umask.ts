@@ -3,7 +3,7 @@ import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { argumentsOf, type BlockContent, type BoundDirective } from './words/bound-directive.ts';
 import type { Reading, ReadingLog, Setting } from './words/reading-log.ts';
 
-/** Keepalived's umask from 2.0.11 on, and the default of the agents. */
+/** The default umask of Keepalived since 2.0.11. The resource agents use the same default. */
 export const usualUmask = 0o177;
 
 /** Reads the umask of the Keepalived process, which its scripts inherit. */
@@ -11,7 +11,7 @@ export function readUmask(globals: BlockContent, log: ReadingLog): Setting<numbe
   return log.last(globals, 'umask', defaultUmaskOf(log.release), readUmaskLine);
 }
 
-/** Source: keepalived/core/main.c of these releases. */
+/** Returns the default umask of a release, according to keepalived/core/main.c. */
 function defaultUmaskOf(release: Release): number {
   if (isAtLeast(release, '2.0.11')) return usualUmask;
   return isAtLeast(release, '2.0.9') ? 0o022 : 0;
@@ -29,7 +29,7 @@ const bitsByName: Readonly<Record<string, number>> = {
   IXOTH: 0o001,
 };
 
-/** Source: umask_handler in global_parser.c. It reads a number as C does, so `22` is decimal. */
+/** Parses a umask line like umask_handler in global_parser.c. Numbers follow C syntax, so `22` is decimal. */
 function readUmaskLine(line: BoundDirective): Reading<number> {
   const words = argumentsOf(line);
   const [first = ''] = words;

@@ -19,7 +19,10 @@ import { withoutConsequences } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
 import { wordsOfRelease } from './words/words-before-quotes.ts';
 
-/** AST → the configuration of one node as that release of Keepalived understands it, with a diagnostic where they may differ. */
+/**
+ * Interprets a syntax tree as the given release of Keepalived does. The diagnostics report where Keepalived's
+ * interpretation may differ from what the author intended.
+ */
 export function understand(
   ast: ConfigurationAst,
   node: string,
@@ -40,7 +43,7 @@ export function understand(
   const instances: VrrpInstance[] = [];
   const interfacesTaken = new Set<string>();
   const syncGroups: SyncGroup[] = [];
-  // In the order of the text: what is tracked must be defined before.
+  // The blocks are read in file order, because an object must be defined before it is tracked.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
     definitions.read(block);
@@ -75,7 +78,7 @@ export function understand(
     secrets,
     passwords,
   };
-  // What no process reads cannot be wrong in any other way.
+  // If Keepalived never starts its VRRP process, other errors in the instances do not matter.
   const fatal =
     parentProblem(shown, instances, release) ?? fatalProblems(instances, globals, release, !given);
   const said = [words.diagnostics, bound.diagnostics, withoutIdle(log.diagnostics, value)];
@@ -84,7 +87,7 @@ export function understand(
   return { value, diagnostics: withoutConsequences(diagnostics, shown) };
 }
 
-/** What is wrong with a command matters only if it runs. */
+/** Removes the warnings and notes about vrrp_scripts that nothing tracks, because those scripts never run. */
 function withoutIdle(diagnostics: readonly Diagnostic[], configuration: NodeConfiguration): Diagnostic[] {
   const blocks = untrackedScripts(configuration).map(({ directive }) => directive.directive);
   return diagnostics.filter(
@@ -97,7 +100,7 @@ function withoutIdle(diagnostics: readonly Diagnostic[], configuration: NodeConf
   );
 }
 
-/** Verdicts of the nesting and of the values in one map; what is in an ignored block is ignored with it. */
+/** Collects all directives that Keepalived ignores, with the reasons. That includes the content of ignored blocks. */
 function collectIgnored(directives: readonly BoundDirective[], log: ReadingLog): Map<BoundDirective, string> {
   const ignored = new Map(log.ignored);
   for (const bound of walkBound(directives)) {

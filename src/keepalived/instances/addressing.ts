@@ -22,8 +22,8 @@ import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
 const otherFamily = 'of another address family than the instance';
 
 /**
- * Reads everything of an instance that has an address family. The first line that has one decides for all: addresses,
- * sources and peers of the other family are dropped; virtual_ipaddress_excluded takes both.
+ * Reads the settings of an instance that depend on its address family. The first line with an address decides the
+ * family. Keepalived drops VIPs, source addresses and peers of the other family, except in virtual_ipaddress_excluded.
  */
 export function readAddressing(
   block: BoundDirective,
@@ -53,7 +53,7 @@ export function readAddressing(
   };
 }
 
-/** Once for each interface: from 2.0 on its loss is FAULT. */
+/** Reports each VIP interface that releases before 2.0 do not monitor. Later releases go to FAULT when it is down. */
 function reportUnwatchedLink(
   block: BoundDirective,
   addresses: readonly VirtualAddress[],
@@ -73,7 +73,7 @@ function reportUnwatchedLink(
   }
 }
 
-/** The family that a line of an instance tells. */
+/** Returns the address family that a line of an instance implies, if any. */
 function familyAt(line: BoundDirective, addresses: ReadonlyMap<BoundDirective, Family>): Family | undefined {
   if (line.kind !== 'keyword' || line.verdict) return undefined;
   const entries = line.children.filter((child) => child.kind === 'entry' && !child.verdict);
@@ -98,8 +98,9 @@ function familyAt(line: BoundDirective, addresses: ReadonlyMap<BoundDirective, F
 }
 
 /**
- * The first `version` is used, and native_ipv6 means 3. An IPv6 instance refuses 2 once its family is known, after the line
- * that decides it; one that has 2 before that keeps it, except in strict mode.
+ * Reads the VRRP version of an instance. The first `version` line is used, and native_ipv6 means version 3. Keepalived
+ * refuses version 2 after a line that makes the instance IPv6. If `version 2` comes before that line, Keepalived keeps
+ * it, except in strict mode.
  */
 function readVersion(
   block: BoundDirective,
@@ -127,8 +128,8 @@ function readVersion(
 }
 
 /**
- * unicast_src_ip and mcast_src_ip set the same thing: the last one is used, and an invalid one clears it. Where none
- * is given, an address after use_ipvlan is the source too.
+ * Reads the source address of the adverts from the last unicast_src_ip or mcast_src_ip. An invalid address clears the
+ * setting. Without these keywords, the address after use_ipvlan is the source.
  */
 function readSource(block: BoundDirective, family: Family, log: ReadingLog): Setting<IpAddress | undefined> {
   const ofIpvlan = childrenNamed(block, 'use_ipvlan')
@@ -159,7 +160,7 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
     }
     checkPeerTtl(from, log);
     const key = addressKey(address);
-    // From 2.3.3 on one that is listed already is dropped (run with 2.3.3).
+    // Since 2.3.3, Keepalived drops a peer that is already listed (tested with 2.3.3).
     if (held.has(key) && isAtLeast(log.release, '2.3.3')) {
       log.ignore(from, `The peer ${address.text} is listed already.`);
       return [];
@@ -181,10 +182,10 @@ function keepFamily({ address, from }: VirtualAddress, family: Family, log: Read
   return false;
 }
 
-/** Up to 1.2.19 an instance holds so many addresses of virtual_ipaddress (a constant of its source). */
+/** The maximum number of addresses in virtual_ipaddress for releases up to 1.2.19, as defined in their source code. */
 const mostAddresses = 20;
 
-/** Those of virtual_ipaddress that its release holds, then those of virtual_ipaddress_excluded. */
+/** Returns the VIPs that the release really uses: first those of virtual_ipaddress, then the excluded ones. */
 function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
   const held = withoutRepeats(addresses, log);
   const announced = held.filter(({ excluded }) => !excluded);
@@ -203,8 +204,9 @@ function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): V
 }
 
 /**
- * From 2.3.3 on an address that the instance has already is dropped; before, it is kept twice. On another interface
- * it is another address if one of the two is excluded from the adverts (vip_is_duplicate, 2.3.3 to 2.4.3).
+ * Removes duplicate VIPs as Keepalived does since 2.3.3. Earlier releases keep them. The same address on another
+ * interface is not a duplicate if one of the two entries is in virtual_ipaddress_excluded (see vip_is_duplicate in
+ * 2.3.3 to 2.4.3).
  */
 function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): readonly VirtualAddress[] {
   if (!isAtLeast(log.release, '2.3.3')) return addresses;
@@ -229,7 +231,7 @@ function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): 
   });
 }
 
-/** `min_ttl N max_ttl N` after a peer. What cannot be read is reported; a word that is neither ends the reading. */
+/** Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. An unknown option ends the check. */
 function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);
   for (let index = 0; index < words.length; index += 2) {

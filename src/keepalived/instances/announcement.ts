@@ -16,34 +16,36 @@ import {
 } from '../words/reading-log.ts';
 import { strictly } from './strict-mode.ts';
 
-/** How a new master tells its neighbours where the addresses are: gratuitous ARPs, unsolicited neighbour advertisements. */
+/**
+ * The settings for the gratuitous ARPs and unsolicited neighbour advertisements with which a master announces its VIPs.
+ */
 export interface Announcement {
-  /** Between the first burst and the second. */
+  /** The delay between the first and the second burst of announcements. */
   readonly delaySeconds: Setting<number>;
-  /** Messages in each burst. */
+  /** The number of announcements in each burst. */
   readonly repeat: Setting<number>;
-  /** How often they are sent again; 0: never. */
+  /** The interval at which the master repeats the announcements. 0 means never. */
   readonly refreshSeconds: Setting<number>;
   readonly refreshRepeat: Setting<number>;
-  /** The same bursts after an advert of lower priority was received. */
+  /** The delay between the two bursts that the master sends after it receives an advert with a lower priority. */
   readonly lowerPriorityDelaySeconds: Setting<number>;
   readonly lowerPriorityRepeat: Setting<number>;
-  /** For interfaces other than the instance's own; 0: never. */
+  /** The interval of announcements on interfaces other than the instance's own. 0 means never. */
   readonly extraInterfaces: Setting<{ readonly seconds: number; readonly all: boolean }>;
 }
 
-/** Keyword, Keepalived's default, what vrrp_min_garp makes of that, and how a line is read. */
+/** For each setting: its keyword, Keepalived's default, the default with vrrp_min_garp, and the parser of its line. */
 const basic = {
   delaySeconds: ['master_delay', 5, 0, readLenientWhole],
   repeat: ['master_repeat', 5, 1, readRepeat],
-  // A line that cannot be read switches refreshing off.
+  // An invalid garp_master_refresh turns the periodic announcements off.
   refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientWhole(line, 0)],
   refreshRepeat: ['master_refresh_repeat', 1, 0, readRepeat],
 } as const;
 
 /**
- * Reads the garp_* lines of an instance, or with nothing inherited the vrrp_garp_* lines of global_defs. In strict mode
- * nothing is sent after an advert of lower priority.
+ * Reads the garp_* lines of an instance. Without `inherited`, it reads the vrrp_garp_* lines of global_defs instead. In
+ * strict mode, Keepalived sends no announcements after an advert with a lower priority.
  */
 export function readAnnouncement(
   block: BlockContent,
@@ -57,7 +59,7 @@ export function readAnnouncement(
     const [keyword, standard, least, reader] = basic[field];
     const fallback = inherited?.[field].value ?? standard;
     const given = log.last<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // It changes what is still at its default at this point: later lines are used as usual.
+    // vrrp_min_garp changes only the settings that still have their default at its line. Later lines override it.
     const isLater =
       given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
     return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;
@@ -79,13 +81,13 @@ export function readAnnouncement(
   };
 }
 
-/** 0, which releases before 2.0.7 took, is 1. */
+/** Reads a repeat count. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0. */
 function readRepeat(line: BoundDirective): Reading<number> {
   const reading = readLeadingWhole(argumentOf(line), 0, 4_294_967_295);
   return usedValue(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
 }
 
-/** The first vrrp_min_garp that is on. */
+/** Returns the first vrrp_min_garp line that turns the option on. */
 function readMinimum(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
   const lines = childrenNamed(globals, 'vrrp_min_garp');
   const first = lines.find((line) => usedValue(readBoolean(line)));
@@ -93,7 +95,7 @@ function readMinimum(globals: BlockContent, log: ReadingLog): BoundDirective | u
   return first;
 }
 
-/** `all` and a number in any order. `all` stays once it is set. */
+/** Reads garp_extra_if, whose arguments are `all` and a number in any order. A later line cannot unset `all`. */
 function readExtraInterfaces(
   block: BlockContent,
   log: ReadingLog,

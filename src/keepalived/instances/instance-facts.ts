@@ -5,18 +5,18 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 import type { Family } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 
-/** What an instance takes from the rest of the file. */
+/** The settings from the rest of the file that are needed to read an instance. */
 export interface InstanceContext {
   readonly globals: GlobalDefinitions;
-  /** What is defined before it. */
+  /** The scripts, files, processes and BFD sessions that are defined before the instance. */
   readonly definitions: Definitions;
   readonly preferences: RulePreferences;
-  /** Names of the virtual interfaces of the instances before it. */
+  /** The names of the VMAC and ipvlan interfaces that earlier instances use. */
   readonly interfacesTaken: ReadonlySet<string>;
   readonly log: ReadingLog;
 }
 
-/** What is known of an instance while the rest of it is read. */
+/** The basic properties of an instance, which are needed to read its remaining settings. */
 export interface InstanceFacts extends InstanceContext {
   readonly block: BoundDirective;
   readonly strict: boolean;
@@ -24,7 +24,7 @@ export interface InstanceFacts extends InstanceContext {
   readonly version: 2 | 3;
   readonly isOwner: boolean;
   readonly isUnicast: boolean;
-  /** It is meant to be unicast: without a peer the adverts are sent by multicast anyway. */
+  /** True if the instance has any unicast keyword. Without a peer, Keepalived still uses multicast. */
   readonly saysUnicast: boolean;
   readonly hasSource: boolean;
   readonly hasInterface: boolean;

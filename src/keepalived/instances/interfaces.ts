@@ -17,7 +17,7 @@ import { type ReadingLog, readSecondsMs, readSecondsWordMs, usedValue } from '..
 import type { VirtualAddress } from './virtual-address.ts';
 import type { VrrpInstance } from './vrrp-instance.ts';
 
-/** Says what Keepalived does not use of the settings of interfaces at the top level, which the cluster has no use for. */
+/** Reports top-level interface settings that Keepalived ignores or changes. The cluster needs none of their values. */
 export function checkInterfaceSettings(
   blocks: readonly BoundDirective[],
   instances: readonly VrrpInstance[],
@@ -35,14 +35,14 @@ export function checkInterfaceSettings(
 }
 
 /**
- * A delay must be shorter than the time in which an instance on the interface misses its adverts: Keepalived shortens one that
- * is not, and has none if a single missed advert is enough.
+ * True if a link delay is at least as long as the instance may miss adverts without a failover. Keepalived shortens
+ * such a delay. It uses no delay at all if one missed advert causes a failover.
  */
 function isTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
 }
 
-/** How long a link must be down or up before Keepalived reacts, by interface: of several entries the last is used. */
+/** Reads how long the link of each interface must be down or up before Keepalived reacts. The last entry wins. */
 function readLinkDelays(root: BlockContent, log: ReadingLog) {
   const delays = new Map<string, { readonly longestMs: number; readonly from: BoundDirective }>();
   for (const from of entriesOf(root, 'interface_up_down_delays')) {
@@ -60,7 +60,7 @@ function readLinkDelays(root: BlockContent, log: ReadingLog) {
   return delays;
 }
 
-/** One limit for the messages of several interfaces. An interface belongs to the first group that names it. */
+/** Checks the garp_group blocks, which limit the rate of gratuitous ARPs. An interface belongs to its first group. */
 function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): void {
   const taken = new Set<string>();
   for (const block of blocks) {
@@ -86,14 +86,14 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
   }
 }
 
-/** An interface whose link is asked for again and again. */
+/** Checks an entry of linkbeat_interfaces, which names an interface whose link state Keepalived polls. */
 function checkLinkbeat(from: BoundDirective, log: ReadingLog): void {
   const [, word, surplus] = from.directive.words;
   const odd = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
   if (odd) dropOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
 }
 
-/** Names of interfaces that look right and are not: as `ip` prints them, or with a letter of another alphabet. */
+/** Reports interface names that look correct but are not: `eth0@if5` as `ip` prints it, or a non-Latin letter. */
 export function copiedInterfaces(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkBound(directives)]
     .filter(({ verdict }) => !verdict)
@@ -110,7 +110,7 @@ const keywords = new Set([
 ]);
 const options = new Set(['dev', 'oif', 'iif']);
 
-/** The words of a line that name an interface. */
+/** Returns the words of a line that name an interface. */
 function interfaceWords({ kind, spec, directive }: BoundDirective): Word[] {
   const { words } = directive;
   const [head, first] = words;
@@ -136,7 +136,7 @@ function copied(word: Word): Diagnostic | [] {
   });
 }
 
-/** Letters of other alphabets, each with the Latin one that looks the same. */
+/** Maps letters of other alphabets to the Latin letters that look the same. */
 const lookalikes = new Map(
   ['аa', 'еe', 'оo', 'рp', 'сc', 'хx', 'уy', 'іi', 'ѕs', 'јj', 'һh', 'ԁd', 'οo', 'νv', 'ıi'].map((pair) => {
     const [other = '', latin = ''] = pair;
@@ -144,7 +144,10 @@ const lookalikes = new Map(
   }),
 );
 
-/** Undefined where a letter has no such look, or all are of the other alphabet: then the name is meant. */
+/**
+ * Replaces the lookalike letters in a name with Latin ones. Returns undefined if the name seems intentional, because it
+ * has no Latin letters or has other non-ASCII characters.
+ */
 function inLatin(word: string): { readonly text: string; readonly letter: string } | undefined {
   const letter = [...word].find((sign) => lookalikes.has(sign));
   const text = [...word].map((sign) => lookalikes.get(sign) ?? sign).join('');
@@ -153,20 +156,20 @@ function inLatin(word: string): { readonly text: string; readonly letter: string
   return { text, letter: `a letter of another alphabet: ${letter} (U+${code})` };
 }
 
-/** The interface that Keepalived makes for an instance with use_vmac or use_ipvlan. */
+/** The interface that Keepalived creates for an instance with use_vmac or use_ipvlan. */
 export interface MadeInterface {
   readonly kind: 'vmac' | 'ipvlan';
   readonly name: string;
-  /** Lower case, with colons; absent for an ipvlan. */
+  /** The MAC address in lower case with colons. An ipvlan interface has no MAC address of its own. */
   readonly mac?: string;
-  /** The base interface. */
+  /** The parent interface on which the virtual interface is created. */
   readonly base: string;
 }
 
 /**
- * By instance, in the order of the file, on which the names depend: the first one is `vrrp.51`; one of IPv6 that finds this
- * taken is `vrrp6.51`, and others are `vrrp1.51` and so on (seen with 2.2.7). An interface of the host's own with such a
- * name is not known here.
+ * Returns the virtual interface of each instance. Default names depend on the order in the file. For ID 51, the first
+ * is `vrrp.51`. If that is taken, an IPv6 instance gets `vrrp6.51`, and others get `vrrp1.51` and so on (seen with
+ * 2.2.7). The function cannot detect that the host already has an interface with such a name.
  */
 export function virtualInterfacesOf({
   instances,
@@ -187,7 +190,7 @@ export function virtualInterfacesOf({
   return made;
 }
 
-/** Of five octets the virtual router id is the sixth. */
+/** Formats a MAC address. If only five octets are given, the virtual router ID is the sixth. */
 export function macText(octets: readonly number[], virtualRouterId: number): string {
   return [...octets, virtualRouterId]
     .slice(0, 6)
@@ -205,14 +208,17 @@ function freeName(prefix: string, instance: VrrpInstance, taken: ReadonlySet<str
   return `${prefix}${number}.${id}`;
 }
 
-/** Whether an address is on the interface made for its instance: `dev` with the base interface changes nothing (seen with 2.2.7). */
+/**
+ * True if a VIP is on the instance's virtual interface. That holds even if `dev` names the base interface (seen with
+ * 2.2.7).
+ */
 export function isOnMadeInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
   return device === undefined || device === own.value;
 }
 
 /**
- * The interfaces whose loss puts an instance into FAULT without any track_interface: those of its addresses, and of its routes
- * and rules that are tracked. A nexthop's is not (measured with 2.2.7).
+ * Returns the interfaces that an instance tracks implicitly: those of its VIPs and of its tracked routes and rules. If
+ * one of them goes down, the instance goes to FAULT. The interface of a nexthop is not tracked (measured with 2.2.7).
  */
 export function dependedLinks(instance: VrrpInstance) {
   const { addresses, virtualRoutes, virtualRules } = instance;
@@ -233,7 +239,7 @@ export function dependedLinks(instance: VrrpInstance) {
   );
 }
 
-/** The link that Keepalived tracks because of an address, in addition to what `interface` tracks. */
+/** Returns the interface that Keepalived tracks because of a VIP, in addition to the instance's own interface. */
 function linkTrackedFor({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
   const own = instance.interface.value;

@@ -7,10 +7,10 @@ const events = ['master', 'backup', 'fault', 'stop', 'deleted', 'any', 'master_r
 
 const unsplit = 'Keepalived cannot split the command into words, and ignores the script.';
 
-/** A notify_* line. */
+/** A notify script of an instance or sync group, with the event that triggers it. */
 export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
 
-/** Reads the notify family of an instance or a sync group: of each keyword the first wins. */
+/** Reads the notify scripts of an instance or sync group. If a keyword is repeated, the first line wins. */
 export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
   return events.flatMap((event) => {
     const keyword = event === 'any' ? 'notify' : `notify_${event}`;
@@ -25,7 +25,7 @@ export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser |
   });
 }
 
-/** Of several lines Keepalived uses the first that it can split; it reports the later ones. */
+/** Reads the first line with this keyword that has a valid command. Later lines are reported as repeated. */
 export function readFirstNotify(
   block: BoundDirective,
   keyword: string,
@@ -49,7 +49,7 @@ export interface NotifyCall {
   readonly from: BoundDirective;
 }
 
-/** Word 3 is the user, word 4 the group. Undefined where Keepalived cannot split the script string. */
+/** Parses a line of the form `KEYWORD COMMAND [USER [GROUP]]`. Returns undefined if the command is invalid. */
 function readNotifyLine(
   line: BoundDirective,
   inherited: ScriptUser | undefined,
@@ -57,10 +57,10 @@ function readNotifyLine(
 ): NotifyCall | undefined {
   const { argv, rest } = readScriptCall(line.directive.text, log.release);
   if (argv.length === 0) return undefined;
-  // Before 1.3.0 no user can be named.
+  // Releases before 1.3.0 do not accept a user after the command.
   const [user, group] = isAtLeast(log.release, '1.3.0') ? rest : [];
   if (user === undefined) return { argv, user: inherited, from: line };
-  // A script without quotes round its arguments: the first argument is treated as a user.
+  // If a command with arguments is not quoted, Keepalived treats its first argument as the user.
   const isState = /^(?:master|backup|fault|stop)$/i.test(user);
   if (!/^[a-z_][a-z0-9_-]*\$?$/.test(user) || rest.length > 2 || isState) {
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;

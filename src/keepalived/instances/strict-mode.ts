@@ -1,7 +1,9 @@
 import { takeBack } from '../words/entry-words.ts';
 import type { ReadingLog, Setting } from '../words/reading-log.ts';
 
-/** A setting that strict mode decides; for some Keepalived logs this. */
+/**
+ * Returns `value` in strict mode, and the configured setting otherwise. It warns only if Keepalived logs the override.
+ */
 export function strictly<T>(
   given: Setting<T>,
   value: T,

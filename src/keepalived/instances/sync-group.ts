@@ -10,14 +10,17 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * Whether a release empties a whole list of an instance without weights, where it means to drop the weighted entries (source:
- * vrrp_complete_instance). Interfaces are noted before, processes are left alone.
+ * True if the release has a bug that empties this whole track list when it should drop only the weighted entries (see
+ * vrrp_complete_instance). The bug does not affect tracked interfaces and processes.
  */
 function loses(list: keyof TrackLists, release: Release): boolean {
   return isAtLeast(release, '2.1.0') && !isAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2');
 }
 
-/** Says which checks of an instance that has no weights do not count today. Those that its group tracks too do. */
+/**
+ * Reports the checks that Keepalived loses through a bug when it removes the weights of an instance. A check that the
+ * sync group also tracks still works.
+ */
 function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, log: ReadingLog): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
     if (!loses(list, log.release)) continue;
@@ -50,23 +53,23 @@ export function readSyncGroup(
     directive: block,
     members: [...new Set(memberLines.flatMap((line) => line.directive.words.map((word) => word.value)))],
     memberLines,
-    /** Weights of the members' own entries are used. */
+    /** True if the weights in the members' own track entries apply. */
     countsMemberWeights: own.value ? own : log.isOn(block, 'global_tracking'),
     smtpAlert: log.last(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
-    /** Defaults for its members. */
+    /** The default of notify_priority_changes for the members of the group. */
     notifiesPriorityChanges: readPriorityChanges(block, log),
     ...readTrackLists(block, definitions, () => ({ weight: 0, reverse: false }), log),
     notifyScripts: readNotifyScripts(block, globals.scriptUser?.value, log),
   };
 }
 
-/** An instance belongs to the first group that names it. */
+/** Maps each instance name to its sync group. An instance belongs to the first group that lists it. */
 function groupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
   const pairs = groups.flatMap((group) => group.members.map((name): [string, SyncGroup] => [name, group]));
   return new Map(pairs.reverse());
 }
 
-/** What groups lose once all instances are read, and which are removed. */
+/** Applies the sync group rules that depend on the instances. They remove some groups, and some weights in others. */
 export function settleSyncGroups(
   groups: readonly SyncGroup[],
   instances: readonly VrrpInstance[],
@@ -82,7 +85,7 @@ export function settleSyncGroups(
   return kept.map((group) => {
     const owner = group.members.find((name) => owners.has(name) && groupOf.get(name) === group);
     if (owner === undefined) return group;
-    // Weights change no priority of 255: the group's own become hard conditions.
+    // Weights cannot change the priority 255 of an address owner, so the group's track entries get weight 0.
     const harden = (entry: TrackEntry): TrackEntry => {
       if (entry.weight === 0) return entry;
       log.say(entry.from, keepalivedFindings.valueNotUsed, {
@@ -117,7 +120,10 @@ function reportUnknownMembers(group: SyncGroup, names: ReadonlySet<string>, log:
   }
 }
 
-/** From 1.2.20 to 1.4.1 a group of one instance is removed (run with 1.2.24 and 1.3.9; 1.2.19 and 2.0.19 keep it). */
+/**
+ * True if Keepalived keeps the sync group. Releases 1.2.20 to 1.4.1 remove a group with only one instance (tested with
+ * 1.2.19, 1.2.24, 1.3.9 and 2.0.19).
+ */
 function staysWith(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): boolean {
   if (!isAtLeast(log.release, '1.2.20') || isAtLeast(log.release, '1.4.2')) return true;
   if (group.members.filter((name) => names.has(name)).length > 1) return true;
@@ -136,10 +142,11 @@ function staysWith(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog
 }
 
 /**
- * What instances have from their sync groups, once all are read, and what they lose: an address owner has no weights, nor
- * has the member of a group without sync_group_tracking_weight. A file whose weight is the default 1 becomes a hard
- * condition, any other weighted file or BFD session is dropped. Processes keep their weights, and so do interfaces from 2.0
- * on (measured with 2.2.7); up to 1.4 these become hard conditions (measured with 1.3.9).
+ * Applies the settings of the sync groups to their instances, and removes the weights that Keepalived ignores. It
+ * ignores the weights of an address owner, and of the members of a group without sync_group_tracking_weight.
+ * In those instances, a tracked file with the default weight 1 gets weight 0. Other weighted files and BFD sessions are
+ * dropped. Processes keep their weights. Interfaces keep theirs since 2.0 (measured with 2.2.7), and get weight 0 up to
+ * 1.4 (measured with 1.3.9).
  */
 export function settleMembers(
   instances: readonly VrrpInstance[],
@@ -165,7 +172,7 @@ export function settleMembers(
       entries.flatMap((entry) => withoutWeight(entry, hard, { reason, group, log }));
     const withoutFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return without([entry]);
-      // Where the release loses the file, no message need say that Keepalived makes it a hard condition.
+      // If the release loses the tracked file altogether, a warning about its changed weight would be misleading.
       return loses('trackFiles', log.release) ? [{ ...entry, weight: 0 }] : without([entry], hardFile);
     };
     const member = {
@@ -190,7 +197,7 @@ const hardLink = {
   help: 'write weight 0; or add global_tracking to the group, which uses the weight',
 };
 
-/** @param hard the message where it becomes a hard condition; undefined: it is dropped */
+/** @param hard - The message to use if the entry stays with weight 0. If it is undefined, the entry is dropped. */
 function withoutWeight(
   entry: TrackEntry,
   hard: typeof hardFile | undefined,

@@ -20,8 +20,8 @@ import { type ReadingLog, readLeadingWhole, usedValue } from '../words/reading-l
 export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
 
 /**
- * Reads an entry of virtual_ipaddress, virtual_ipaddress_excluded or static_ipaddress: ADDR[/PREFIX] and options in any
- * order. Undefined, with a diagnostic, where Keepalived drops the entry.
+ * Reads an entry of virtual_ipaddress, virtual_ipaddress_excluded or static_ipaddress. An entry is ADDR[/PREFIX]
+ * followed by options in any order. If Keepalived drops the entry, the function reports that and returns undefined.
  */
 export function readVirtualAddress(
   entry: BoundDirective,
@@ -53,7 +53,7 @@ export function readVirtualAddress(
   return {
     address,
     prefixLength,
-    /** Undefined: the instance's interface. */
+    /** The interface of the address. If it is undefined, the interface of the instance is used. */
     device: value('dev'),
     label: value('label'),
     broadcast: peer ? undefined : broadcastOf(broadcast?.value, address, prefixLength),
@@ -61,15 +61,15 @@ export function readVirtualAddress(
     scope: value('scope') === 'global' ? undefined : value('scope'),
     preferredLft: value('preferred_lft'),
     noPrefixRoute: flags.has('noprefixroute'),
-    // Up to 1.4 Keepalived monitors only the interface of the instance.
+    // Releases up to 1.4 never track the interface of an address, so they behave as if no_track were set.
     noTrack: flags.has('no_track') || !isAtLeast(log.release, '2.0.0'),
-    /** Options that are rare, in the author's words. */
+    /** The rarely used options of the entry, as they are written in the configuration. */
     unusual: ['home', '-nodad', 'mngtmpaddr', 'autojoin', 'use_vmac', 'peer'].flatMap((name) =>
       flags.has(name) ? name : values.has(name) ? `${name} ${value(name)}` : [],
     ),
-    /** Of a static address. */
+    /** The track_group that the entry names. Only static addresses can have one. */
     trackGroup: value('track_group'),
-    /** It has a virtual MAC address of its own. */
+    /** True if the address has its own virtual MAC interface. */
     usesVmac: flags.has('use_vmac'),
     excluded: entry.keywords.at(-1) === 'virtual_ipaddress_excluded',
     from: entry,
@@ -77,8 +77,8 @@ export function readVirtualAddress(
 }
 
 /**
- * How long the kernel prefers the address as a source; undefined: always. Only for IPv6, where a /128 is never preferred
- * unless the entry says otherwise (seen with 2.2.7).
+ * Returns how long the kernel prefers an IPv6 address as a source address. Undefined means forever, and is also
+ * returned for IPv4. A /128 address is never preferred unless its entry sets preferred_lft (seen with 2.2.7).
  */
 export function preferredLifetime({
   address,
@@ -90,8 +90,9 @@ export function preferredLifetime({
 }
 
 /**
- * Whether the kernel never puts the address of an entry on an interface. It ignores 0.0.0.0, and refuses ::, ::1 outside lo, and
- * IPv6 multicast addresses without autojoin. Keepalived still announces such an entry and tracks its link (seen with 2.2.7).
+ * True if the kernel never assigns this address to an interface. It ignores 0.0.0.0. It refuses ::, ::1 outside lo, and
+ * IPv6 multicast addresses without autojoin. Keepalived still announces such an entry and tracks its link (seen with
+ * 2.2.7).
  */
 export function isUnassignable({ address, device, unusual }: VirtualAddress): boolean {
   if (address.value === 0n) return true;
@@ -100,7 +101,7 @@ export function isUnassignable({ address, device, unusual }: VirtualAddress): bo
   return isMulticast(address, 'any') && !unusual.includes('autojoin');
 }
 
-/** `+` sets all host bits, `-` clears them; a network of one or two addresses has none. */
+/** Computes the broadcast address. `+` sets all host bits and `-` clears them. A /31 or /32 network has none. */
 function broadcastOf(
   text: string | undefined,
   { value }: IpAddress,
@@ -113,8 +114,8 @@ function broadcastOf(
 }
 
 /**
- * Reads what follows the address: values under their option, and flags. Only a static entry may name a track_group. A text is
- * the reason why Keepalived drops the whole entry.
+ * Reads the options after the address, and returns their values and flags. If Keepalived drops the whole entry, returns
+ * the reason as a string. Only a static address may name a track_group.
  */
 function readOptions(
   { directive }: BoundDirective,
@@ -138,7 +139,7 @@ function readOptions(
         const isSecond = values.has(name);
         if (!isSecond && trackGroups.includes(value.value)) values.set(name, value);
         else reportUnusable(name, value, log);
-        // It ends the reading of the entry.
+        // Keepalived stops reading the entry at a second track_group.
         if (isSecond) break;
       } else {
         const problem = takeValue(values, name, value, address, log);
@@ -149,7 +150,7 @@ function readOptions(
   return { values, flags };
 }
 
-/** Notes a value that can be used, under its option. Returns the reason where Keepalived drops the entry. */
+/** Stores the value of an option if it is valid. Returns the reason if the value makes Keepalived drop the entry. */
 function takeValue(
   values: Map<string, Word>,
   option: string,
@@ -176,7 +177,7 @@ function takeValue(
     if (scope === undefined) reportUnusable(option, word, log);
     else if (!isIpv6) values.set('scope', { ...word, value: scope });
   } else if (option === 'peer') {
-    // The first valid one is used.
+    // Keepalived uses the first valid peer.
     if (values.has('peer') || parseIpAddress(text)?.family !== address.family) {
       reportUnusable(option, word, log);
     } else values.set('peer', word);
@@ -190,7 +191,7 @@ function takeValue(
   return undefined;
 }
 
-/** A scope by its name or number; a number without a name stays one. */
+/** Returns the name of an address scope that is given by name or number. A number without a name is kept. */
 function scopeName(text: string): string | undefined {
   const names = Object.entries(routingNames.scope.known);
   const number = /^\+?(0[xX][0-9a-fA-F]+|\d+)$/.test(text) ? Number(text) : Number.NaN;
@@ -207,7 +208,10 @@ function reportUnusable(option: string, word: Word, log: ReadingLog, instead?: n
   });
 }
 
-/** An address with a peer is the end of a line to that peer alone (reported by 2.2.7 in either order of the words). */
+/**
+ * Reports a prefix length or broadcast address in an entry with a peer. A point-to-point address has neither, and 2.2.7
+ * logs this regardless of the order of the options.
+ */
 function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length', log: ReadingLog): void {
   const isLength = what === 'prefix length';
   log.warn(keepalivedFindings.besidePeer, {

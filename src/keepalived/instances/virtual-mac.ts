@@ -7,8 +7,8 @@ import { canBeInterface } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
 /**
- * The interface of its own, by use_vmac or use_ipvlan, that holds the addresses of an instance. With 2.2.7 an ipvlan and a VMAC are two
- * interfaces.
+ * Reads use_vmac and use_ipvlan, which give an instance a virtual interface for its VIPs. If an instance has both,
+ * 2.2.7 creates two interfaces, and this function returns the ipvlan.
  */
 export function readVirtualInterface(facts: InstanceFacts) {
   const { block, log, saysUnicast, hasInterface } = facts;
@@ -20,7 +20,7 @@ export function readVirtualInterface(facts: InstanceFacts) {
   if (!from) return undefined;
   if (saysUnicast && !hasInterface)
     return takeBack(from, 'a unicast instance without an interface cannot have a virtual interface', log);
-  /** Adverts are sent from the base interface. */
+  /** True if adverts are sent from the base interface instead of the virtual one. */
   const sendsFromBase = vmacs.length > 0 && readsFromBase(base, from, facts);
   for (const repeat of repeats) log.repeated(repeat, from, 'use_ipvlan');
   const read = ipvlan ? readIpvlan(ipvlan, facts) : readVmac(vmacs, facts);
@@ -48,19 +48,24 @@ function readsFromBase(
 
 interface Described {
   readonly kind: 'vmac' | 'ipvlan';
-  /** Undefined: Keepalived makes one of the prefix and the virtual router id. */
+  /**
+   * The name of the interface. If it is undefined, Keepalived builds one from vmac_prefix and the virtual router ID.
+   */
   name?: string | undefined;
-  /** Six octets, or five to which the virtual router id is added; undefined: the standard's. */
+  /**
+   * The MAC address as six octets, or as five to which the virtual router ID is added. Undefined means the VRRP
+   * default.
+   */
   mac?: readonly number[] | undefined;
-  /** Of an ipvlan, which has no MAC address of its own. */
+  /** The IP address of an ipvlan interface, which has no MAC address of its own. */
   address?: IpAddress | undefined;
   prefixLength?: number | undefined;
   mode?: 'bridge' | 'private' | 'vepa' | undefined;
 }
 
 /**
- * The words that name an interface or give its address. From 2.3.0 on `name` may come before the name, and others tell its
- * group and what the kernel is to report.
+ * Returns the arguments of use_vmac or use_ipvlan that give the name, address or mode of the interface. It skips the
+ * options `name`, `group GROUP` and `netlink_notify_msg`, which exist since 2.3.0.
  */
 function describingWords(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
   const words = argumentsOf(line);
@@ -70,7 +75,7 @@ function describingWords(line: BoundDirective, { log }: InstanceFacts): readonly
   );
 }
 
-/** A name and a MAC address, the first of each; up to 2.2 only two words of a line are used. */
+/** Reads the first interface name and MAC address from use_vmac. Up to 2.2, only two arguments per line are used. */
 function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): Described {
   const { log, strict } = facts;
   const read: Described = { kind: 'vmac' };
@@ -93,7 +98,7 @@ function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): Descr
   return { ...read, mac: undefined };
 }
 
-/** A text is the reason why it cannot be used. */
+/** Parses the MAC address of use_vmac into octets. If it is invalid, returns the reason as a string. */
 function readMac(text: string): readonly number[] | string {
   const parts = text.replace(/:$/, '').split(':');
   const octets = parts.map((part) => (/^[0-9a-fA-F]{1,2}$/.test(part) ? Number.parseInt(part, 16) : -1));
@@ -103,12 +108,12 @@ function readMac(text: string): readonly number[] | string {
   return isStandard ? 'in the range that the standard reserves' : octets;
 }
 
-/** An address, a mode and a name, the first of each. */
+/** Reads the first address, mode and interface name from use_ipvlan. */
 function readIpvlan(line: BoundDirective, facts: InstanceFacts): Described {
   const { log, family } = facts;
   const read: Described = { kind: 'ipvlan' };
   for (const word of describingWords(line, facts)) {
-    // An address whose prefix length, if it has one, fits; anything else is a name.
+    // A word is an address only if its optional prefix length is valid. Any other word is an interface name.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {

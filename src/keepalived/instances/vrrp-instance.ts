@@ -32,14 +32,14 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { strictly } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
-/** That of the address owner, which no weight changes. */
+/** The priority of the address owner. Weights never change it. */
 export const ownerPriority = 255;
 
-/** What an instance does with packets, adverts and messages, apart from the election. */
+/** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
 function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
   const [from] = childrenNamed(block, 'notify_deleted');
-  // Of these only repeated lines and wrong values matter.
+  // The following values are not used. They are read only to report repeated lines and invalid values.
   log.flag(block, 'linkbeat_use_polling');
   log.last(block, 'debug', 0, readLenientWhole);
   log.last(block, 'skip_check_adv_addr', false, readSkip);
@@ -48,14 +48,14 @@ function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
     strictly(log.last(block, keyword, inStrict, readBoolean), inStrict, facts, true);
   const notifiesDeleted: Setting<boolean> = { value: from !== undefined, from };
   return {
-    /** The host answers on the addresses. */
+    /** True if the host accepts packets that are addressed to the VIPs. */
     accepts: readAccept(facts),
-    /** False with a line: Keepalived ignores it, since a virtual interface has it anyway. */
+    /** The promote_secondaries setting. It is false on a virtual interface, where Keepalived ignores the keyword. */
     promotesSecondaries: hasVirtualInterface ? readPromotion(facts) : log.isOn(block, 'promote_secondaries'),
     smtpAlert: log.last(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
-    /** Of the instance itself; what is not set here comes from its group and global_defs. */
+    /** The instance's own notify_priority_changes. If it is not set, the sync group or global_defs decides. */
     notifiesPriorityChanges: readPriorityChanges(block, log),
-    /** DELETED is reported when a reload removes the instance, instead of FAULT. */
+    /** True if Keepalived reports DELETED instead of FAULT when a reload removes the instance. */
     notifiesDeleted,
   };
 }
@@ -64,7 +64,10 @@ export function readPriorityChanges(block: BoundDirective, log: ReadingLog): Set
   return log.last<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
 }
 
-/** In strict mode only the owner of the addresses accepts packets; in version 2 not even with accept. */
+/**
+ * Reads accept and no_accept. In strict mode, only the address owner accepts packets by default. With VRRP version 2,
+ * strict mode even overrides `accept`.
+ */
 function readAccept({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
   const given = log.last<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
     value: line.directive.words[0].value === 'accept',
@@ -74,7 +77,7 @@ function readAccept({ block, strict, isOwner, version, log }: InstanceFacts): Se
   return { value: false };
 }
 
-/** Any word that is a boolean switches it on, even `off` (measured with 2.2.7 and 2.4.3). */
+/** Reads skip_check_adv_addr. Any boolean value turns it on, even `off` (measured with 2.2.7 and 2.4.3). */
 function readSkip(line: BoundDirective): Reading<boolean> {
   const reading = readBoolean(line);
   if ('problem' in reading || reading.value) return reading;
@@ -96,13 +99,14 @@ function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {
 type State = 'MASTER' | 'BACKUP';
 
 /**
- * Reads state, priority and preemption of an instance, which decide about each other.
- * @param startsByAdvert - with authentication by AH a node that does not own the addresses waits for an advert (from 2.0.0 on)
+ * Reads the state, priority and preemption settings of an instance, which depend on each other.
+ * @param startsByAdvert - True if AH authentication makes a node wait for an advert before it becomes master. Since
+ * 2.0.0, that applies to every node except the address owner.
  */
 function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolean, log: ReadingLog) {
   const written = readState(block, log);
   const priority = readPriority(block, written?.value, log);
-  // Without a state the owner of the addresses starts as MASTER. Strict mode ties the state to owning them, and so does AH.
+  // By default, only the address owner starts as MASTER. Strict mode and AH authentication enforce this rule.
   const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
@@ -116,7 +120,10 @@ function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolea
   return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
 }
 
-/** MASTER stays MASTER when BACKUP follows. Any other word makes it BACKUP; up to 1.4 not after MASTER. */
+/**
+ * Reads the initial state. `state BACKUP` does not override an earlier `state MASTER`. An invalid word means BACKUP,
+ * and since 2.0 it does override MASTER.
+ */
 function readState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
   let state: Setting<State> | undefined;
   for (const bound of childrenNamed(block, 'state')) {
@@ -150,13 +157,13 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
   return state;
 }
 
-/** `master` and `backup` in small letters, and the other name of a backup. */
+/** Suggests the correct state for `master` or `backup` in the wrong case, and for `slave`. */
 function meantState(word: string, at: Span): { at: Span; text: State } | undefined {
   if (/^master$/i.test(word)) return { at, text: 'MASTER' };
   return /^(?:backup|slave)$/i.test(word) ? { at, text: 'BACKUP' } : undefined;
 }
 
-/** Default 100; 255 with state MASTER and no priority (since 1.2.20); an invalid one gives 100. */
+/** Reads the priority. The default is 100, or 255 with state MASTER since 1.2.20. An invalid value gives 100. */
 function readPriority(block: BoundDirective, state: State | undefined, log: ReadingLog): Setting<number> {
   const given = childrenNamed(block, 'priority').length > 0;
   const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
@@ -173,9 +180,9 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
 }
 
 /**
- * From 2.0.0 on Keepalived clears nopreempt and preempt_delay where the node starts as MASTER; before, both are used there
- * except at a start, when the node takes the addresses at once (run with 1.3.9 and 1.4.5). An owner of the address has no
- * nopreempt.
+ * Reads nopreempt and preempt_delay. Since 2.0.0, Keepalived disables both on a node with state MASTER. Earlier
+ * releases apply them there, except at startup, when the node takes the VIPs at once (tested with 1.3.9 and 1.4.5). An
+ * address owner always preempts.
  */
 function readPreemption(
   block: BoundDirective,
@@ -225,12 +232,12 @@ function readPreemption(
   return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
 }
 
-/** How the adverts of an instance are sent, apart from its interface, source and peers. */
+/** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
 function readTransport(facts: InstanceFacts) {
   const { block, log, isUnicast, hasSource, hasInterface } = facts;
   const source = log.flag(block, 'track_src_ip');
   if (source && !hasSource) takeBack(source, 'no source address is configured', log);
-  // The first one is used, and only in a unicast instance without an interface.
+  // Keepalived uses the first vrf line, and only in a unicast instance without an interface.
   const vrf = log.first(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
     takeBack(vrf, 'it is for unicast instances without an interface', log);
@@ -249,12 +256,15 @@ function readTransport(facts: InstanceFacts) {
   if (ttl.from && !isUnicast) takeBack(ttl.from, 'there are no peers', log);
   log.last(block, 'kernel_rx_buf_size', 0, readBuffer);
   return {
-    /** Where adverts go; undefined where they go to peers. */
+    /** The multicast group to which adverts are sent. It is undefined for a unicast instance. */
     multicastGroup: readGroup(facts),
   };
 }
 
-/** mcast_dst_ip must be a multicast address of the family, and link-local for IPv6; one that is not clears it. */
+/**
+ * Reads mcast_dst_ip, which must be a multicast address of the instance's family, and link-local for IPv6. An invalid
+ * address resets the group to the default.
+ */
 function readGroup({
   block,
   family,
@@ -293,7 +303,7 @@ export const unicastKeywords = [
 
 export type VrrpInstance = ReturnType<typeof readVrrpInstance>;
 
-/** Reads a vrrp_instance block with Keepalived's defaults, clamps and order rules. */
+/** Reads a vrrp_instance block, and applies Keepalived's defaults, limits and rules for the order of lines. */
 export function readVrrpInstance(block: BoundDirective, context: InstanceContext) {
   const { globals, definitions, log } = context;
   const strictMode = log.last(block, 'strict_mode', globals.strict.value, readBoolean);
@@ -328,15 +338,17 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     ...readTransport(facts),
     ...readBehaviour(facts, virtualInterface !== undefined),
     virtualInterface,
-    /** Addresses that are elsewhere get virtual MACs of their own. */
+    /** True if VIPs on other interfaces get their own virtual MAC interfaces. */
     usesVmacForAddresses: log.isOn(block, 'use_vmac_addr'),
-    /** Full compliance with the VRRP standards, which refuses or changes several settings. */
-    // What the instance does not say is as vrrp_strict has it, which is then the line it comes from.
+    /** True if strict mode enforces the VRRP standard. Without strict_mode, the global vrrp_strict line applies. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
     downTimerAdverts: strictly(downTimer, 3, facts),
     tracksOwnInterface: { value: !untracked, from: untracked },
-    /** True if an address on the own interface overrides dont_track_primary. Keepalived 2.0.20 has fixed that (vrrp.c). */
+    /**
+     * True if a VIP on the instance's interface overrides dont_track_primary. Keepalived 2.0.20 fixed that bug
+     * (vrrp.c).
+     */
     addressesTrackOwnInterface: !isAtLeast(log.release, '2.0.20'),
     ...readTrackLists(block, definitions, interfacesOf(block, log), log),
     virtualRoutes: entriesOf(block, 'virtual_routes').flatMap((entry) => readRoute(entry, context) ?? []),
@@ -346,7 +358,7 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
   };
 }
 
-/** The loopback interface is refused, and a name with a colon is an alias, which no interface has. */
+/** Reads the interface of an instance. Keepalived refuses the loopback interface and aliases such as eth0:1. */
 function readInterface(bound: BoundDirective): Reading<string | undefined> {
   const name = argumentOf(bound);
   if (name.length > 15) return { problem: 'longer than 15 characters' };
@@ -355,7 +367,7 @@ function readInterface(bound: BoundDirective): Reading<string | undefined> {
   return { problem, instead: undefined, shown: 'none' };
 }
 
-/** Authentication by AH, which takes a password; the last type that Keepalived knows is used. */
+/** True if the instance uses AH authentication: its last valid auth_type is AH, and it has a password. */
 function usesHeaders(block: BoundDirective): boolean {
   const lines = childrenNamed(block, 'authentication').flatMap(({ children }) => children);
   const words = (keyword: string) =>
@@ -364,7 +376,7 @@ function usesHeaders(block: BoundDirective): boolean {
   return type === 'AH' && words('auth_pass').length > 0;
 }
 
-/** Version 2 rounds to whole seconds, at least one; version 3 to hundredths, at most 40.95 s. */
+/** Reads advert_int. VRRP 2 rounds it to whole seconds, at least 1. VRRP 3 rounds it to 0.01 s, at most 40.95 s. */
 function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<number> {
   const given = log.last(block, 'advert_int', 1000, (bound) => readSecondsMs(bound, log.release));
   const step = version === 2 ? 1000 : 10;
@@ -374,8 +386,9 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 }
 
 /**
- * Entries of track_interface, which must be able to exist. From 2.0.0 on the instance's own interface is ignored; before,
- * it is tracked like any other (run with 1.3.9 and 1.4.5).
+ * Returns a function that checks an entry of track_interface and gives its default weight. Since 2.0.0, Keepalived
+ * ignores an entry for the instance's own interface. Earlier releases track it like any other (tested with 1.3.9 and
+ * 1.4.5).
  */
 function interfacesOf(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const own = childrenNamed(block, 'interface').at(-1);

@@ -6,21 +6,22 @@ import type { NodeConfiguration } from '../node-configuration.ts';
 import { maskedSecret } from '../secrets.ts';
 import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 
-/** lvs_sync_daemon: the kernel's threads that tell other nodes of the connections. */
+/** The settings of lvs_sync_daemon, which starts the kernel threads that copy IPVS connections to other nodes. */
 export interface SyncDaemon {
   readonly directive: BoundDirective;
   readonly interface: string;
-  /** The instance whose state they follow; absent: both threads always run. */
+  /** The VRRP instance whose state selects the sending or receiving thread. If it is undefined, both always run. */
   readonly instance: string | undefined;
-  /** `id`, `maxlen`, `port`, `ttl` and `group` with their values, as the author wrote them. */
+  /** The options `id`, `maxlen`, `port`, `ttl` and `group`, with their values as written in the configuration. */
   readonly options: readonly (readonly [string, string])[];
 }
 
 const optionNames: readonly string[] = ['id', 'maxlen', 'port', 'ttl', 'group'];
 
 /**
- * The first line is used, and the global ones before those of instances, since global_defs are read first. An instance's
- * lvs_sync_daemon_interface means `lvs_sync_daemon IFNAME inst` with its name (read in the source of 2.2.7).
+ * Reads the settings of the IPVS sync daemon. The first lvs_sync_daemon in global_defs wins. Otherwise the first
+ * lvs_sync_daemon_interface of an instance is used, which is equivalent to `lvs_sync_daemon IFNAME inst NAME`
+ * (according to the source of 2.2.7).
  */
 export function readSyncDaemon({ directives, instances }: NodeConfiguration): SyncDaemon | undefined {
   const globals = childrenNamed({ children: directives }, 'global_defs').flatMap(({ children }) => children);
@@ -41,7 +42,7 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
     if (word === 'inst') instance ??= value;
     else if (optionNames.includes(word)) options.push([word, value]);
     else {
-      // Without their words the instance comes first, and the id after it.
+      // In the old positional syntax, the instance name comes first and the id second.
       if (index === 0) instance = word;
       else if (index === 1) options.push(['id', word]);
       continue;
@@ -52,17 +53,17 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
 }
 
 /**
- * The line that makes the checker run both threads, which need no instance: the kernel lets a node send and receive at a
- * time. None where the release cannot.
+ * Builds an lvs_sync_daemon line without an instance, which makes the checker process run both sync threads. The kernel
+ * allows a node to send and receive at the same time. Returns no line if the release is too old for this.
  */
 function syncWithoutInstance(daemon: SyncDaemon, { instances, release }: NodeConfiguration): Directive[] {
-  // The oldest release whose manual page says that no instance is needed; what its VRRP process did the checker then does.
+  // The manual page of 2.1.5 is the first to allow lvs_sync_daemon without an instance.
   if (!isAtLeast(release, '2.1.5')) return [];
   const options = syncOptions(daemon, instances).flat();
   return [lineOf(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
 }
 
-/** With the identifier in use: the instance's is the default, and 0 without an instance. */
+/** Returns the options of the sync daemon. If they have no `id`, the virtual router ID of its instance is added. */
 export function syncOptions(
   { instance, options }: SyncDaemon,
   instances: NodeConfiguration['instances'],
@@ -72,25 +73,26 @@ export function syncOptions(
   return hasId || !its ? options : [...options, ['id', String(its.virtualRouterId.value)]];
 }
 
-/** Included where the password of a client certificate belongs: no output of kp2pcm may hold one. */
+/** The file that is included in place of the SSL key password, because kp2pcm must never write a password. */
 export const checkerSecretFile = '/etc/keepalived/keepalived-checker.secret';
 
-/** A keepalived.conf for a Keepalived that only checks and balances. */
+/** A generated keepalived.conf for a Keepalived that runs only health checks and load balancing, without VRRP. */
 export type CheckerFile = NonNullable<ReturnType<typeof checkerFile>>;
 
-/** What has become of the lines that belong in the file. */
+/** Records which lines of the original configuration were copied into the checker's file, and which were not. */
 interface CopiedLines {
-  /** What is in it, as the author wrote it: every line of the blocks too. */
+  /** The lines that were copied unchanged, including the lines inside blocks. */
   readonly kept: Set<BoundDirective>;
-  /** The line with the password of a client certificate, in whose place another file is included. */
+  /** The line with the SSL key password. An include of the secret file replaces it. */
   password?: BoundDirective;
-  /** Lines that are not in it: another one with a password, or with what no line of a file can say. */
+  /** The lines that were left out, because they contain another password or cannot be written as valid syntax. */
   readonly unwritable: BoundDirective[];
 }
 
 /**
- * The lines of a configuration that its checkers read, in their order: definitions and conditions are resolved, what
- * Keepalived does not know is removed, and so is VRRP. Undefined where there is no virtual server.
+ * Builds the checker's keepalived.conf from the lines that the load balancer needs, in their original order.
+ * Definitions and conditions are resolved. VRRP settings and unknown keywords are removed. Returns undefined if the
+ * configuration has no virtual server.
  */
 export function checkerFile(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
@@ -102,7 +104,7 @@ export function checkerFile(configuration: NodeConfiguration) {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
-      // Where and how Keepalived runs.
+      // Keywords that control the whole daemon, such as its network namespace, are copied too.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isOfParent ? copy(root, root, configuration, copied) : [];
     }
@@ -116,24 +118,24 @@ export function checkerFile(configuration: NodeConfiguration) {
     copied.kept.add(root);
     return [withBlock(root.directive, inside)];
   });
-  // What an instance says of lvs_sync_daemon becomes a global line.
+  // An lvs_sync_daemon_interface of an instance becomes an lvs_sync_daemon line in global_defs.
   const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
   const statements = [...moved.map((line) => withBlock(lineOf(line, ['global_defs']), [line])), ...lines];
   const text = printConfiguration(
     { kind: 'configuration', statements },
-    // Keepalived cuts a line at 1023 bytes: one that just fits has no room for spaces.
+    // Keepalived splits lines at 1023 bytes, so indentation could break a line that only just fits.
     { indent: statements.some(hasLongLine) ? '' : '    ' },
   );
   return {
-    // The printer writes configurations after includes, and none themselves.
+    // The printer cannot write include lines, so a placeholder word is replaced with the include here.
     text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
-    /** lvs_sync_daemon, where its line is there without the instance. */
+    /** The original sync daemon line, if it was rewritten to run without a VRRP instance. */
     rewritten: sync.length > 0 ? daemon?.directive : undefined,
     ...copied,
   };
 }
 
-/** A line with all that its block has for Keepalived. `root` is its block at the top level. */
+/** Copies a line and all lines of its block that Keepalived reads. `root` is the top-level block that contains it. */
 function copy(
   bound: BoundDirective,
   root: BoundDirective,
@@ -141,7 +143,7 @@ function copy(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // An ignored line may have an effect anyway, on the lines before the one that is used, or as a limit of its value.
+  // Ignored lines without a block are copied too, because even an overridden or invalid line can affect a setting.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -159,10 +161,10 @@ function copy(
   return [isBlock ? withBlock(line, inside) : line];
 }
 
-/** A word that no release of Keepalived knows, so that no line of the author's has it here. */
+/** The placeholder for the include of the secret file. It is not a keyword, so no copied line can be equal to it. */
 const secretPlace = 'kp2pcm_secret';
 
-/** The root blocks that the checkers need. */
+/** Returns the top-level blocks that the load balancer and its health checks need. */
 function blocksOf(configuration: NodeConfiguration): BoundDirective[] {
   const { virtualServers, virtualServerGroups, sslClient, trackFiles, bfdInstances } = configuration;
   const checkers = virtualServers.flatMap(({ realServers }) =>
@@ -189,7 +191,7 @@ function lineOf({ span }: Directive, [keyword, ...values]: readonly [string, ...
   return { kind: 'directive', words, text: lineOfWords(words), span };
 }
 
-/** What can be written depends on the block at the top level: how often comments are cut in it. */
+/** True if the line can be printed. That depends on how often Keepalived strips comments in its top-level block. */
 function isWritable(directive: Directive, root: Directive): boolean {
   try {
     printConfiguration({ kind: 'configuration', statements: [withBlock(root, [directive])] });
@@ -202,7 +204,7 @@ function isWritable(directive: Directive, root: Directive): boolean {
 
 const longLineBytes = 1000;
 
-/** No character has more than three bytes for each unit of its text. */
+/** True if a line may come close to Keepalived's line limit. Each UTF-16 code unit is counted as three bytes. */
 function hasLongLine(statement: Statement): boolean {
   if (statement.kind !== 'directive') return false;
   return (
@@ -211,9 +213,9 @@ function hasLongLine(statement: Statement): boolean {
 }
 
 /**
- * What of global_defs the process of the checkers, or the parent process for it, takes notice of (read in the source of
- * 2.2.7; that nothing is missing is seen in Keepalived's own dump). All else in there is for VRRP alone, but for
- * startup_script and shutdown_script: they belong to whatever holds the addresses, and must not run twice.
+ * The keywords of global_defs that affect the checker process. The list follows the source of 2.2.7, and was checked
+ * against Keepalived's configuration dump. The other keywords affect only VRRP, except for startup_script and
+ * shutdown_script. Those two are translated with the VIPs, and must not run twice.
  */
 const checkerGlobals: ReadonlySet<string> = new Set(
   `

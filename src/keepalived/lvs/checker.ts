@@ -26,9 +26,9 @@ import {
 } from '../words/reading-log.ts';
 import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
-/** Microseconds in an unsigned number of 32 bits. */
+/** The longest connect_timeout, which Keepalived stores as a 32-bit number of microseconds. */
 const longestConnectMs = 4_294_967.295;
-/** Microseconds in an unsigned number of 64 bits: no limit that a file would reach. */
+/** The limit for other times, which Keepalived stores as 64-bit numbers of microseconds. No real value reaches it. */
 const longestMs = 1e16;
 const microsecondMs = 0.001;
 
@@ -41,7 +41,7 @@ export function readConnectTimeout(block: BlockContent, inheritedMs: number, log
   ).value;
 }
 
-/** What a virtual server or a real server hands down; what the block does not say is `inherited`. */
+/** Reads the health check defaults of a virtual or real server. Missing settings are taken from `inherited`. */
 export function readCheckDefaults(
   block: BoundDirective,
   inherited: CheckDefaults,
@@ -55,14 +55,14 @@ export function readCheckDefaults(
     retry: log.last(block, 'retry', inherited.retry, readWhole).value,
     delayBeforeRetryMs: log.last(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
     warmupMs: log.last(block, 'warmup', warmupMs, readDelay).value,
-    // In a virtual server it is a flag.
+    // In a real server, alpha takes a boolean argument. In a virtual server, it is a plain flag.
     alpha: isRealServer
       ? log.last(block, 'alpha', inherited.alpha, readBoolean).value
       : log.flag(block, 'alpha') !== undefined || inherited.alpha,
   };
 }
 
-/** Keepalived's defaults of a kind of checker, where they are not the usual ones; without a delay it is the delay loop. */
+/** The retry defaults of the health checks that differ from the usual ones. A missing `delayMs` means delay_loop. */
 const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly delayMs?: number }>> = {
   HTTP_GET: { retry: 1, delayMs: 3000 },
   SSL_GET: { retry: 1, delayMs: 3000 },
@@ -70,18 +70,21 @@ const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly de
   MISC_CHECK: { retry: 0, delayMs: 1000 },
 };
 
-/** How often a checker checks: its own lines, else its server's, else the defaults of its kind. */
+/**
+ * Reads the timing and retries of a health check. Missing settings come from its server, then from the defaults for its
+ * kind.
+ */
 function readRepetition(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
   const kind = retryOfKind[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
   const delayLoopMs = log.last(block, 'delay_loop', server.delayLoopMs, readPeriod).value;
   const delayBeforeRetryMs = server.delayBeforeRetryMs ?? kind.delayMs ?? delayLoopMs;
   return {
     delayLoopMs,
-    /** The first check comes after a random part of this. */
+    /** The maximum random delay before the first check. */
     warmupMs: log.last(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelay).value,
     retry: log.last(block, ['retry', 'nb_get_retry'], server.retry ?? kind.retry, readLenientWhole).value,
     delayBeforeRetryMs: log.last(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
-    /** The server is down until this check has succeeded once. */
+    /** True if the server counts as down until this check has succeeded once. */
     alpha: log.last(block, 'alpha', server.alpha, readBoolean).value,
     logAllFailures: log.last(block, 'log_all_failures', false, readBoolean).value,
   };
@@ -89,7 +92,7 @@ function readRepetition(block: BoundDirective, server: CheckDefaults, log: Readi
 
 type Connection = ReturnType<typeof readConnection>;
 
-/** Reads the connection keywords of a checker. `server` is what it connects to unless it says otherwise. */
+/** Reads the connection settings of a health check. `server` is the default address and port to connect to. */
 function readConnection(
   block: BoundDirective,
   server: { readonly address: IpAddress | undefined; readonly port: number },
@@ -99,20 +102,23 @@ function readConnection(
   const readings = readAddresses(block, server.address);
   const readAddress = (bound: BoundDirective) => readings.get(bound) ?? { problem: 'not an address' };
   return {
-    /** Undefined if the last connect_ip is invalid: the check can never connect. */
+    /** The address to check. It is undefined if the last connect_ip is invalid, so that the check can never connect. */
     address: log.last(block, 'connect_ip', server.address, readAddress).value,
     port: log.last(block, 'connect_port', server.port, readLenientWhole).value,
     bindAddress: log.last(block, 'bindto', undefined, readAddress).value,
-    /** 0: any. */
+    /** The source port of the check. 0 means any port. */
     bindPort: log.last(block, 'bind_port', 0, readLenientWhole).value,
     bindInterface: log.last(block, 'bind_if', undefined, readInterfaceName).value,
     connectTimeoutMs: readConnectTimeout(block, connectTimeoutMs, log),
-    /** 0: none. */
+    /** The firewall mark of the check's packets. 0 means no mark. */
     firewallMark: log.last(block, 'fwmark', 0, readLenientWhole).value,
   };
 }
 
-/** Both ends must be of one family: Keepalived clears the end that comes second. A bad word clears it too. */
+/**
+ * Reads the connect_ip and bindto lines. Keepalived clears an address that is invalid, or whose family differs from
+ * that of the other address.
+ */
 function readAddresses(
   block: BoundDirective,
   server: IpAddress | undefined,
@@ -137,7 +143,7 @@ function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
   return name.length > 15 ? { problem: 'longer than 15 characters' } : { value: name };
 }
 
-/** Whether Keepalived keeps a checker with this connection; a link-local address alone tells no way to it. */
+/** True if Keepalived keeps a health check with this connection. It drops a link-local address without bind_if. */
 function isReachable(connection: Connection, checker: BoundDirective, log: ReadingLog): boolean {
   const { address, bindInterface } = connection;
   if (!address || !isLinkLocal(address) || bindInterface !== undefined) return true;
@@ -155,11 +161,13 @@ function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog):
   });
 }
 
-/** What HTTP_GET and SSL_GET have of their own. Undefined where Keepalived drops the checker: it has no url. */
+/**
+ * Reads the settings of HTTP_GET or SSL_GET. Returns undefined if the check has no url, so that Keepalived drops it.
+ */
 function readHttpRequests(block: BoundDirective, log: ReadingLog) {
   const requests = {
     httpProtocol: log.last(block, 'http_protocol', '1.0', readHttpProtocol).value,
-    /** Host header; undefined: that of the real server, then of the virtual server, then the address. */
+    /** The Host header. If it is undefined, Keepalived uses that of the real or virtual server, or else the address. */
     virtualHost: readName(block, 'virtualhost', log),
     enableSni: log.last(block, 'enable_sni', false, readBoolean).value,
     fastRecovery: log.last(block, 'fast_recovery', false, readBoolean).value,
@@ -168,7 +176,7 @@ function readHttpRequests(block: BoundDirective, log: ReadingLog) {
   return requests.urls.length > 0 ? requests : dropChecker(block, 'it has no url with a path', log);
 }
 
-/** A keyword with one name; without it Keepalived reports the line and ignores it. */
+/** Reads a keyword whose argument is a name. Keepalived logs and ignores such a line if the name is missing. */
 export function readName(block: BoundDirective, keyword: string, log: ReadingLog): string | undefined {
   return log.last<string | undefined>(block, keyword, undefined, (bound) => {
     const [name] = argumentsOf(bound);
@@ -199,19 +207,19 @@ function readUrl(block: BoundDirective, log: ReadingLog) {
   return {
     directive: block,
     path,
-    /** MD5 of the body. */
+    /** The expected MD5 digest of the response body. */
     digest: log.first(block, 'digest', (line) => {
       const digest = argumentOf(line).toLowerCase();
       return /^[0-9a-f]{32}$/.test(digest) ? { value: digest } : { problem: 'not 32 hexadecimal digits' };
     }),
     statusCodes: readStatusCodes(block, log),
-    /** Undefined: that of the checker. */
+    /** The Host header for this url. If it is undefined, the header of the health check is used. */
     virtualHost: readName(block, 'virtualhost', log),
     regex: readBodyRegex(block, log),
   };
 }
 
-/** All lines add up; Keepalived leaves out what is no code. Without any, 200 to 299. */
+/** Reads the accepted HTTP status codes from all status_code lines. The default is 200 to 299. */
 function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: number; last: number }[] {
   const accepted = new Set<number>();
   for (const line of childrenNamed(block, 'status_code')) {
@@ -238,7 +246,7 @@ function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: numbe
   return ranges;
 }
 
-/** Names of PCRE2's options that Keepalived knows. */
+/** The PCRE2 options that Keepalived accepts in regex_options. */
 const knownOptions = new Set([
   ...['allow_empty_class', 'alt_bsux', 'auto_callout', 'caseless', 'dollar_endonly', 'dotall', 'dupnames'],
   ...['extended', 'firstline', 'match_unset_backref', 'multiline', 'never_ucp', 'never_utf'],
@@ -248,7 +256,7 @@ const knownOptions = new Set([
 
 const parameters = ['regex_no_match', 'regex_options', 'regex_min_offset', 'regex_max_offset', 'regex_stack'];
 
-/** The regex of a url with its parameters, which are nothing without it. */
+/** Reads the regex of a url and its options. Without a regex, the options are reported as having no effect. */
 function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   const pattern = log.last<string | undefined>(block, 'regex', undefined, readPattern).value;
   if (pattern === undefined) {
@@ -275,21 +283,21 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   return {
     pattern,
     options: readOptions(block, log),
-    /** The body must not match. */
+    /** True if the check succeeds only when the body does not match the regex. */
     noMatch: log.flag(block, 'regex_no_match') !== undefined,
     minOffset: inOrder ? minOffset : 0,
     maxOffset: inOrder ? maxOffset : undefined,
   };
 }
 
-/** The line is split again, with both kinds of quotes and with escapes. */
+/** Reads the pattern of a regex line. Keepalived splits this line like a script command, with quotes and escapes. */
 function readPattern(bound: BoundDirective): Reading<string | undefined> {
   const words = splitScriptWords(bound.directive.text);
   if (words?.length === 2) return { value: words[1] };
   return { problem: 'not one word: quote it, and escape backslashes and quotes in it' };
 }
 
-/** What is no number is 0, with a message. */
+/** Reads regex_min_offset or regex_max_offset. Keepalived logs an invalid number and uses 0. */
 function readOffset(bound: BoundDirective): Reading<number> {
   const words = argumentsOf(bound);
   const [text = ''] = words;
@@ -313,21 +321,21 @@ function readOptions(block: BoundDirective, log: ReadingLog): readonly string[] 
   return [...options];
 }
 
-/** What checkers take from their server and from the text before it. */
+/** The settings that a health check inherits from its server and from earlier parts of the file. */
 interface CheckerContext extends ServerContext {
   readonly defaults: CheckDefaults;
   readonly destination: ServerAddress;
-  /** As the lines before the checker have it. */
+  /** The connect_timeout that is in effect at the line of the health check. */
   readonly connectTimeoutMs: number;
 }
 
-/** What tells whether a real server is up. All checkers of a server must succeed. */
+/** A health check of a real server. The server is up only if all of its checks succeed. */
 export type Checker = NonNullable<ReturnType<typeof readChecker>> | ReturnType<typeof readSmtpChecks>[number];
 
 export type HttpCheck = Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>;
 export type CheckedUrl = HttpCheck['urls'][number];
 
-/** The checkers of a real server, in the order of the text, without those that Keepalived drops. */
+/** Reads the health checks of a real server in file order, and leaves out those that Keepalived drops. */
 export function readCheckers(block: BoundDirective, context: CheckerContext): Checker[] {
   const silent = new ReadingLog();
   const followed = new Set<string>();
@@ -344,7 +352,7 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
   });
 }
 
-/** `followed` are the BFD sessions that earlier checkers of the server follow. */
+/** Reads one health check. `followed` has the BFD sessions that earlier checks of the same server use. */
 function readChecker(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
   const connecting = <Kind extends string>(kind: Kind) => ({
@@ -378,11 +386,14 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
   }
 }
 
-/** One check for the server, or for what the connection lines say, and one for each host block. */
+/**
+ * Reads an SMTP_CHECK. It yields one check for each host block, and one for its own connection settings if it has any
+ * or has no host block.
+ */
 function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
   const hosts = childrenNamed(block, 'host');
-  // What a host says of repetition is the whole checker's.
+  // Timing and retry keywords inside a host block apply to the whole SMTP_CHECK.
   const repetition = ['retry', 'delay_before_retry', 'warmup', 'delay_loop', 'alpha', 'log_all_failures'];
   const children = block.children.flatMap((line) =>
     hosts.includes(line) ? childrenNamed(line, ...repetition) : [line],
@@ -400,19 +411,19 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || saysWhere) {
-    // The server's address is filled in at the end: until then a bindto of any family will do.
+    // Keepalived fills in the server's address last, so it accepts a bindto of either address family here.
     const own = {
       ...given,
       address: given.address ?? destination.address,
       port: given.port || destination.port,
       connectTimeoutMs: given.connectTimeoutMs === notSaid ? connectTimeoutMs : given.connectTimeoutMs,
     };
-    // If it is broken, it takes the checker away whole.
+    // If the SMTP_CHECK's own connection is invalid, Keepalived drops the whole check with all its hosts.
     if (!isReachable(own, block, log)) return [];
     connections.push(own);
   }
   for (const host of hosts) {
-    // Without a connect_timeout of its own a host has none at all in 2.2.7.
+    // In 2.2.7, a host block does not inherit connect_timeout, so its default is 0.
     const connection = readConnection(host, destination, 0, log);
     if (isReachable(connection, host, log)) connections.push(connection);
   }
@@ -430,7 +441,7 @@ function readQuestion(block: BoundDirective, log: ReadingLog) {
     const text = argumentOf(line);
     return text.includes('..') || /^\../.test(text) ? { problem: 'it has an empty label' } : { value: text };
   });
-  /** An empty name is the root. */
+  /** An empty name stands for the DNS root. */
   return { recordType, name: name ?? '' };
 }
 
@@ -450,9 +461,9 @@ function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUse
     directive: block,
     argv,
     ...readRepetition(block, defaults, log),
-    /** 0: the delay_loop of the virtual server. */
+    /** The time allowed for the command. 0 means the delay_loop of the virtual server. */
     timeoutMs: log.last(block, 'misc_timeout', 0, readLenientWhole).value * 1000,
-    /** The exit code sets the weight. */
+    /** True if the exit code of the command sets the weight of the real server. */
     dynamic: log.flag(block, 'misc_dynamic') !== undefined,
     user: log.last(block, 'user', scriptUser, readUser).value,
   };
@@ -475,7 +486,7 @@ function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
   };
 }
 
-/** What the file's number is multiplied by; 0: any other number than 0 is a failure. */
+/** The factor for the number in a tracked file. With weight 0, any number other than 0 is a failure. */
 type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
@@ -507,7 +518,7 @@ function readBfdCheck(block: BoundDirective, followed: Set<string>, context: Che
   return { kind: 'BFD_CHECK' as const, directive: block, bfdInstance: name, alpha };
 }
 
-/** The payload and the reply of a UDP_CHECK. */
+/** Reads the payload and the expected reply of a UDP_CHECK. */
 function readDatagrams(block: BoundDirective, log: ReadingLog) {
   const minLength = log.last(block, 'min_reply_length', 0, readWhole).value;
   const maxLength = log.last(block, 'max_reply_length', 255, readWhole).value;
@@ -523,25 +534,25 @@ function readDatagrams(block: BoundDirective, log: ReadingLog) {
     });
   }
   return {
-    /** What is sent, in hexadecimal digits; undefined: an empty packet. */
+    /** The bytes to send, in hexadecimal. If it is undefined, an empty packet is sent. */
     payload: log.last<string | undefined>(block, 'payload', undefined, (bound) =>
       argumentsOf(bound).length === 0 ? { problem: 'it has no bytes' } : readBytes(bound, false),
     ).value,
-    /** The pattern is how the answer must begin: hexadecimal digits, x for any. Undefined: no answer is needed. */
+    /** The required reply, if any. It must begin with `pattern`, which is hexadecimal with x for any digit. */
     reply: isRequired ? { pattern, minLength, maxLength } : undefined,
   };
 }
 
 /**
- * Bytes in hexadecimal, with spaces anywhere between them; a digit before a space is a byte of its own. In a pattern x
- * means any digit.
+ * Parses hexadecimal bytes, which may be separated by spaces. A single digit before a space is a whole byte. In a
+ * pattern, x matches any digit.
  */
 function readBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
   const text = argumentsOf(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-  // To Keepalived the value of a last byte ff is its own sign for a bad digit.
+  // Keepalived uses 0xff as its marker for an invalid digit, so it rejects a value whose last byte is ff.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };
 }

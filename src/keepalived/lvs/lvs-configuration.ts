@@ -6,21 +6,21 @@ import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readVirtualServer, type VirtualServer } from './virtual-server.ts';
 import { readVirtualServerGroup } from './virtual-service.ts';
 
-/** The part of keepalived.conf that is about load balancing (IPVS), as the checker process understands it. */
+/** The load balancing (IPVS) settings of a configuration, as Keepalived's checker process interprets them. */
 export type LvsConfiguration = ReturnType<typeof readLvs>;
 
-/** Reads all root blocks as the checker process does. */
+/** Reads the virtual servers and their related top-level blocks, as Keepalived's checker process does. */
 export function readLvs(
   blocks: readonly BoundDirective[],
   scriptUser: ScriptUser | undefined,
   definitions: Definitions,
   log: ReadingLog,
 ) {
-  /** In the order of the text, without those that Keepalived removes. */
+  /** The virtual server groups in file order, without those that Keepalived removes. */
   const virtualServerGroups = childrenNamed({ children: blocks }, 'virtual_server_group').flatMap(
     (block) => readVirtualServerGroup(block, log) ?? [],
   );
-  // Of two with one name the first is found.
+  // If two groups have the same name, Keepalived uses the first.
   const groups = new Map([...virtualServerGroups].reverse().map((group) => [group.name, group]));
   const allFiles = new Map([...definitions.trackFiles.values()].map((file) => [file.directive, file]));
   const allSessions = new Map(definitions.bfdInstances.map((bfd) => [bfd.directive, bfd]));
@@ -38,7 +38,7 @@ export function readLvs(
   return { virtualServers, virtualServerGroups, sslClient: readSslClient(blocks, log) };
 }
 
-/** smtp_alert_checker goes before smtp_alert, which is for VRRP too. */
+/** Reads the mail default for health checks. smtp_alert_checker takes precedence over the general smtp_alert. */
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
   const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
   const read = (keyword: string) =>
@@ -46,7 +46,7 @@ function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): bool
   return read('smtp_alert_checker') ?? read('smtp_alert');
 }
 
-/** How SSL_GET checks present themselves. The last SSL block is used. */
+/** Reads the SSL block, which has the client certificate for SSL_GET checks. The last such block wins. */
 function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
   const all = childrenNamed({ children: blocks }, 'SSL');
   const block = all.pop();

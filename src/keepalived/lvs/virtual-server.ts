@@ -34,15 +34,15 @@ import type {
   Tunnel,
 } from './virtual-service.ts';
 
-/** No words after the method. */
+/** The tunnel settings that apply if the forwarding method has no options. */
 const plainTunnel: Tunnel = { type: 'ipip', port: 0, checksum: 'nocsum' };
 
-/** What a server has that Keepalived gives a method itself. */
+/** The forwarding method that Keepalived uses if none is configured. */
 const forwardingDefault: Forwarding = { method: 'NAT', tunnel: plainTunnel };
 
 /**
- * `NAT`, `DR` or `TUN` with the words of a tunnel. Keepalived takes the method first: where a word after it is wrong, the
- * method is used anyway, with the tunnel as it was.
+ * Reads a forwarding method (`NAT`, `DR` or `TUN`) and its tunnel options. If an option is invalid, Keepalived still
+ * uses the method, and keeps the previous tunnel settings.
  */
 function readForwarding(bound: BoundDirective, before?: Forwarding): Reading<Forwarding> {
   const [method = '', ...words] = argumentsOf(bound);
@@ -55,7 +55,7 @@ function readForwarding(bound: BoundDirective, before?: Forwarding): Reading<For
   return { problem: tunnel, instead, shown: `${method} without it` };
 }
 
-/** A tunnel, or what is wrong with it. */
+/** Parses the tunnel options of a forwarding method. If they are invalid, returns the reason as a string. */
 function readTunnel(words: readonly string[]): Tunnel | string {
   let { type, port, checksum } = plainTunnel;
   for (let index = 0; index < words.length; index++) {
@@ -80,7 +80,7 @@ function readTunnel(words: readonly string[]): Tunnel | string {
   return { type, port, checksum };
 }
 
-/** What the lines of a block make of the method before them. */
+/** Returns the forwarding method after the lb_kind and lvs_method lines of a block have been applied to `before`. */
 function readMethod(
   block: BlockContent,
   before: Forwarding | undefined,
@@ -95,13 +95,13 @@ function readMethod(
   return method;
 }
 
-/** What a real server takes from its virtual server and from the rest of the file. */
+/** The settings that a real server inherits from its virtual server and from the rest of the file. */
 interface RealServerContext extends ServerContext {
   readonly inherited: CheckDefaults & { readonly weight: number; readonly inhibitOnFailure: boolean };
-  /** What the virtual server's lines before the real server say, and what they all say. */
+  /** The virtual server's forwarding method at the line of the real server. `forwarding` is its final method. */
   readonly methodBefore: Forwarding | undefined;
   readonly forwarding: Forwarding | undefined;
-  /** Of the lines before it. */
+  /** The connect_timeout that is in effect at the line of the real server. */
   readonly connectTimeoutMs: number;
 }
 
@@ -115,7 +115,10 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
     ...address,
     weight: log.last(block, 'weight', inherited.weight, readLenientWhole).value,
     forwarding: readMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
-    /** Connections from which on there are no new ones, and below which there are again; 0: no limit. */
+    /**
+     * The server gets no new connections above the upper threshold, until it falls below the lower one. 0 means no
+     * limit.
+     */
     upperThreshold: log.last(block, 'uthreshold', 0, readLenientWhole).value,
     lowerThreshold: log.last(block, 'lthreshold', 0, readLenientWhole).value,
     inhibitOnFailure: log.last(block, 'inhibit_on_failure', inherited.inhibitOnFailure, readBoolean).value,
@@ -129,14 +132,14 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
   };
 }
 
-/** Exactly one word. */
+/** Reads snmp_name, which must have exactly one argument. */
 function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefined {
   return log.last<string | undefined>(block, 'snmp_name', undefined, (bound) =>
     bound.directive.words.length === 2 ? { value: argumentOf(bound) } : { problem: 'not one name' },
   ).value;
 }
 
-/** As its lines say it: without a method it has what the virtual server has in the end. */
+/** A sorry server as it is configured. Without its own forwarding method, it later gets that of the virtual server. */
 interface GivenSorryServer extends ServerAddress {
   readonly forwarding: Forwarding | undefined;
   readonly inhibitOnFailure: boolean;
@@ -146,9 +149,9 @@ interface GivenSorryServer extends ServerAddress {
 type Granularity = string | number;
 
 /**
- * Goes through the lines of a virtual server whose order matters. A server inherits the method and the connect_timeout
- * before it. The first line with an address family settles it, later ones must agree; a server behind a tunnel may be
- * of either family.
+ * Reads the lines of a virtual server whose order matters. A real server inherits the forwarding method and the
+ * connect_timeout that precede it. The first line with an address family decides the family, and later lines must match
+ * it. A server behind a tunnel may have either family.
  */
 function readServersInOrder(
   block: BoundDirective,
@@ -184,7 +187,7 @@ function readServersInOrder(
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
         realServers.push(server);
-        // Neither of its own nor from the lines before it.
+        // This server has no forwarding method, either in its own block or in the lines before it.
         if (!method) withoutMethod.add(server);
       } else wrongFamily(line, log);
     }
@@ -196,7 +199,7 @@ function readServersInOrder(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // With nothing but tunnels it is theirs if they agree, and IPv4 if not.
+    // If all servers are behind tunnels, the virtual server gets their common family, or IPv4 if they differ.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -211,7 +214,7 @@ function readIpFamily(line: BoundDirective, known: Family | undefined, log: Read
   return known ?? family;
 }
 
-/** The last valid sorry_server is used, with the settings of the lines after it. */
+/** Applies one sorry_server* line. The last valid sorry_server wins, with the settings of the lines after it. */
 function readSorryLine(
   line: BoundDirective,
   server: GivenSorryServer | undefined,
@@ -252,7 +255,10 @@ function wrongFamily(line: BoundDirective, log: ReadingLog): void {
   });
 }
 
-/** Without a family a dot tells it. An IPv4 mask goes through getaddrinfo, which takes `24` for 0.0.0.24. */
+/**
+ * Reads persistence_granularity. If the address family is not known yet, a dot in the value means IPv4. Keepalived
+ * parses an IPv4 mask with getaddrinfo, which reads `24` as 0.0.0.24.
+ */
 function readGranularity(bound: BoundDirective, known: Family | undefined) {
   const text = argumentOf(bound);
   const family = known ?? (text.includes('.') ? 'ipv4' : 'ipv6');
@@ -262,7 +268,10 @@ function readGranularity(bound: BoundDirective, known: Family | undefined) {
   return { family, reading };
 }
 
-/** One to four numbers, decimal, octal or hexadecimal, the last of which fills the rest (inet_aton). */
+/**
+ * Parses an IPv4 address like inet_aton. It has one to four decimal, octal or hexadecimal numbers, and the last number
+ * fills the remaining bytes.
+ */
 function parseInternetAddress(text: string): number | undefined {
   const parts = text.split('.').map((part) => {
     if (/^0x[\da-f]+$/i.test(part)) return Number.parseInt(part, 16);
@@ -276,7 +285,7 @@ function parseInternetAddress(text: string): number | undefined {
   return parts.reduce((sum, part, index) => sum + part * 2 ** (8 * (3 - index)), 0) + last;
 }
 
-/** What persistence has without a number (libipvs.h). */
+/** The timeout that persistence_timeout sets if it has no argument (see libipvs.h). */
 const persistenceDefaultS = 360;
 
 const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5000, alpha: false };
@@ -284,8 +293,8 @@ const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5
 type GivenVirtualServer = NonNullable<ReturnType<typeof readLines>>;
 
 /**
- * Reads a virtual_server block as far as its lines go; what its settings make of each other comes after that. Undefined
- * if there is no valid service.
+ * Reads the lines of a virtual_server block without resolving conflicts between its settings. Returns undefined if the
+ * block has no valid address, firewall mark or group.
  */
 function readLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
@@ -301,7 +310,7 @@ function readLines(block: BoundDirective, context: ServerContext) {
     forwarding,
     connectTimeoutMs: daemonDefaults.connectTimeoutMs,
   });
-  // A granularity turns persistence on.
+  // A valid persistence_granularity turns persistence on, with the default timeout.
   const standardS = [...granularities.values()].some((reading) => 'value' in reading)
     ? persistenceDefaultS
     : 0;
@@ -316,27 +325,27 @@ function readLines(block: BoundDirective, context: ServerContext) {
     service,
     protocol: log.last<Protocol | undefined>(block, 'protocol', undefined, readProtocol),
     ...readScheduler(block, log),
-    /** ops */
+    /** The `ops` line, which turns on one-packet scheduling. */
     onePacket: log.flag(block, 'ops'),
     forwarding,
-    /** 0: every connection is balanced separately. */
+    /** How long a client stays with one real server. With 0, every connection is balanced separately. */
     persistenceTimeoutS: log.last(block, 'persistence_timeout', standardS, readTimeout).value,
-    /** A netmask as dotted text (IPv4) or a prefix length (IPv6); undefined: each client by itself. */
+    /** The netmask (IPv4) or prefix length (IPv6) that groups clients. If it is undefined, clients are not grouped. */
     persistenceGranularity: granularity === '255.255.255.255' ? undefined : granularity,
     persistenceEngine: log.last<string | undefined>(block, 'persistence_engine', undefined, readEngine).value,
     ...checks,
-    /** Weight 0 instead of removal when a server fails. */
+    /** True if a failed real server gets weight 0 instead of being removed. */
     inhibitOnFailure,
-    /** Notifications of loss at Keepalived's stop too. */
+    /** True if notify_down and quorum_down also run when Keepalived stops. */
     omega: log.flag(block, 'omega') !== undefined,
-    /** Checks only while the address is on this host. */
+    /** The ha_suspend line, which makes health checks run only while this host holds the VIP. */
     haSuspend: log.flag(block, 'ha_suspend'),
     quorum: log.last(block, 'quorum', 1, (bound) => readLenientWhole(bound, 1)),
     hysteresis: log.last(block, 'hysteresis', 0, readLenientWhole),
     quorumUp: readFirstNotify(block, 'quorum_up', scriptUser, log),
     quorumDown: readFirstNotify(block, 'quorum_down', scriptUser, log),
     smtpAlert: log.last(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
-    /** Host header for HTTP checks that have none themselves. */
+    /** The Host header for HTTP checks that do not set their own. */
     virtualHost: readName(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     ...servers,
@@ -377,7 +386,7 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   const group = isGroup && groups.get(second);
   if (group) return { kind: 'group', group };
   if (isGroup) return dropVirtualServer(block, `there is no usable virtual_server_group ${second}`, log);
-  // To Keepalived 0, and a word that is no number, is no mark; nothing is left that the service could be.
+  // Keepalived treats 0 and non-numeric words as no mark, which leaves the virtual server without any service.
   const mark = readMark(second) ?? 0;
   if (mark === 0) {
     log.warn(keepalivedFindings.serverChanged, {
@@ -400,14 +409,14 @@ function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingL
   });
 }
 
-/** A flag's meaning is the scheduler's: to sh and mh flag-1 is their fallback and flag-2 their port. */
+/** The meaning of a flag depends on the scheduler. For sh and mh, flag-1 means fallback and flag-2 means port. */
 type SchedulerFlag = 'flag-1' | 'flag-2' | 'flag-3';
 
 const schedulers = new Set('rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos'.split(' '));
 
 const schedulerKeywords = ['lb_algo', 'lvs_sched'];
 
-/** The first two have another name for two schedulers (ip_vs.h), each of its own. */
+/** Maps each flag keyword to its IPVS flag. The sh and mh schedulers have their own names for two flags (ip_vs.h). */
 const flags: Readonly<Record<string, SchedulerFlag>> = {
   'flag-1': 'flag-1',
   'flag-2': 'flag-2',
@@ -418,7 +427,7 @@ const flags: Readonly<Record<string, SchedulerFlag>> = {
   'mh-port': 'flag-2',
 };
 
-/** The scheduler, with its line if there is a valid one, and its flags. */
+/** Reads the scheduler of a virtual server and its flags. */
 function readScheduler(block: BoundDirective, log: ReadingLog) {
   const scheduler = log.last(block, schedulerKeywords, 'wlc', readSchedulerName);
   const set = new Set<SchedulerFlag>();
@@ -449,7 +458,7 @@ function readSchedulerName(bound: BoundDirective): Reading<string> {
 
 export type VirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
 
-/** What Keepalived makes of a virtual server's settings together; undefined where it drops it. */
+/** Reads a virtual server and resolves conflicts between its settings. Returns undefined if Keepalived drops it. */
 export function readVirtualServer(block: BoundDirective, context: ServerContext) {
   const { log } = context;
   const given = readLines(block, context);
@@ -460,7 +469,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family))
     return dropVirtualServer(block, `its group ${service.group.name} has addresses of another family`, log);
   if (given.realServers.length === 0) return dropVirtualServer(block, 'it has no real server', log);
-  /** Both for a group of both families; none where nothing tells. */
+  /** The address families of the service. A mixed group has both, and the list is empty if the family is unknown. */
   const families: readonly Family[] = family ? [family] : ofGroup;
   const settling = new Settling(given, log);
   const realServers = settling.withoutTwins();
@@ -470,11 +479,11 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   return {
     ...same,
     families,
-    /** Undefined for a firewall mark, which holds for every protocol. */
+    /** The protocol of the service. It is undefined for a firewall mark, which matches every protocol. */
     protocol,
     scheduler: settling.scheduler(),
     onePacket: settling.onePacket(protocol),
-    /** What servers without a method of their own have; undefined where all have their own. */
+    /** The default forwarding method of the servers. It may be undefined if every server has its own. */
     forwarding,
     persistenceTimeoutS: settling.persistence(),
     haSuspend: settling.haSuspend(),
@@ -485,7 +494,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   };
 }
 
-/** Of each address or range that a service has; a firewall mark has none. */
+/** Returns the port of each address or address range of a service. A firewall mark has no port. */
 function portsOf(service: Service): number[] {
   if (service.kind === 'group') return service.group.ranges.map(({ port }) => port);
   return service.kind === 'address' ? [service.port] : [];
@@ -493,7 +502,7 @@ function portsOf(service: Service): number[] {
 
 const serverKey = ({ address, port }: ServerAddress) => `${addressKey(address)} ${port}`;
 
-/** Says of each change what it is and where. */
+/** Applies Keepalived's defaults and corrections to the settings of a virtual server, and reports each change. */
 class Settling {
   private readonly given: GivenVirtualServer;
   private readonly log: ReadingLog;
@@ -543,7 +552,7 @@ class Settling {
     return false;
   }
 
-  /** Of servers with the same address and port the first stays. */
+  /** Returns the real servers without duplicates. Keepalived keeps the first server with a given address and port. */
   withoutTwins(): RealServer[] {
     const seen = new Map<string, RealServer>();
     for (const server of this.given.realServers) {
@@ -562,7 +571,7 @@ class Settling {
     return [...seen.values()];
   }
 
-  /** Undefined where each server that stays has a method that could be its own. */
+  /** Returns the default forwarding method and warns about it, or undefined if every server has a method. */
   missingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
@@ -571,7 +580,7 @@ class Settling {
     return forwardingDefault;
   }
 
-  /** One that is also a real server is inhibited as that one is. */
+  /** Completes the sorry server. If it is also a real server, it gets that server's inhibit_on_failure. */
   sorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: given } = this.given;
     if (!given) return undefined;
@@ -596,7 +605,9 @@ class Settling {
     return sum;
   }
 
-  /** Below the quorum. A quorum of 0 leaves nothing below it: Keepalived's unsigned number wraps. */
+  /**
+   * Returns the hysteresis, limited to less than the quorum. With quorum 0, Keepalived's unsigned number wraps around.
+   */
   hysteresis(quorum: number): number {
     const { value: given, from } = this.given.hysteresis;
     if (given < quorum) return given;
@@ -607,8 +618,9 @@ class Settling {
   }
 
   /**
-   * Without NAT a packet keeps its port: Keepalived gives such a server the port of the service, or none where a firewall
-   * mark is the service. A group's many ports it leaves alone.
+   * Returns the port that Keepalived uses for a server. Only NAT can change the port of a packet, so other servers get
+   * the port of the service, or 0 if the service is a firewall mark. If the service is a group, the port stays
+   * unchanged.
    */
   port(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
@@ -634,7 +646,7 @@ class Settling {
     this.log.say(from, keepalivedFindings.serverChanged, { summary, detail, help, ...(fate && { fate }) });
   }
 
-  /** Gives back the value that Keepalived takes. */
+  /** Warns that a setting is missing, and returns the default that Keepalived uses. */
   private missing<const T>(keyword: string, value: T, help: string, why = ''): T {
     const { service, directive } = this.given;
     const name =

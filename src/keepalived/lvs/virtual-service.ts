@@ -14,7 +14,7 @@ import {
 } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 
-/** What the clients of a service address: an address with port, a firewall mark, or several of these. */
+/** The traffic that a virtual server handles: an address with a port, a firewall mark, or a group of these. */
 export type Service =
   | { readonly kind: 'address'; readonly address: IpAddress; readonly port: number }
   | { readonly kind: 'fwmark'; readonly mark: number }
@@ -22,39 +22,39 @@ export type Service =
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
 
-/** How packets reach a real server. */
+/** The method by which IPVS forwards packets to a real server. */
 export interface Forwarding {
   readonly method: 'NAT' | 'DR' | 'TUN';
-  /** The words after the method; only for TUN. */
+  /** The tunnel options, which matter only for the method TUN. */
   readonly tunnel: Tunnel;
 }
 
 export interface Tunnel {
   readonly type: 'ipip' | 'gue' | 'gre';
-  /** Of a gue tunnel; else 0. */
+  /** The UDP port of a gue tunnel. It is 0 for the other tunnel types. */
   readonly port: number;
   readonly checksum: 'nocsum' | 'csum' | 'remcsum';
 }
 
-/** What real servers and their checkers inherit. */
+/** The health check settings that real servers and their checks inherit. */
 export interface CheckDefaults {
   readonly delayLoopMs: number;
   readonly connectTimeoutMs: number;
-  /** Undefined: each kind of checker has its own default; so for the next two. */
+  /** If this or one of the next two settings is undefined, each kind of health check uses its own default. */
   readonly retry?: number | undefined;
   readonly delayBeforeRetryMs?: number | undefined;
   readonly warmupMs?: number | undefined;
-  /** Down until the first check succeeds. */
+  /** True if a server counts as down until its first check succeeds. */
   readonly alpha: boolean;
 }
 
-/** What servers and checkers take from the rest of the file. */
+/** The settings from the rest of the file that are needed to read servers and their health checks. */
 export interface ServerContext {
   readonly groups: ReadonlyMap<string, VirtualServerGroup>;
-  /** smtp_alert of global_defs, if it is set there. */
+  /** The value of smtp_alert in global_defs, if it is set there. */
   readonly smtpAlert: boolean | undefined;
   readonly scriptUser: ScriptUser | undefined;
-  /** What checkers may track: the files and BFD sessions defined before them in the text. */
+  /** The tracked files that are defined earlier in the configuration. Health checks can use only these. */
   readonly files: ReadonlyMap<string, TrackedFile>;
   readonly bfdInstances: ReadonlySet<string>;
   readonly log: ReadingLog;
@@ -62,7 +62,7 @@ export interface ServerContext {
 
 export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServerGroup>>;
 
-/** Reads a virtual_server_group block. Undefined where Keepalived removes the group. */
+/** Reads a virtual_server_group block. Returns undefined if Keepalived removes the group. */
 export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const ranges: Exclude<ReturnType<typeof readRange>, string>[] = [];
@@ -88,7 +88,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
     else ranges.push(read);
   }
   const all = [...ranges.map(({ first }) => first.family), ...marks.map(({ family }) => family)];
-  /** Those that its entries have; a mark without one has none. */
+  /** The address families of the group's entries. A firewall mark without inet or inet6 adds no family. */
   const families = (['ipv4', 'ipv6'] as const).filter((family) => all.includes(family));
   let problem: string | undefined;
   if (all.length === 0) problem = 'it has no entries';
@@ -109,12 +109,12 @@ function readGroupMark(from: BoundDirective) {
   const mark = readMark(number);
   if (mark === undefined) return `'${number}' is not a firewall mark`;
   if (word !== undefined && word !== 'inet' && word !== 'inet6') return `'${word}' is neither inet nor inet6`;
-  /** Undefined: whatever the real servers have. */
+  /** The address family of the mark. If it is undefined, the real servers decide the family. */
   const family: Family | undefined = word && (word === 'inet' ? 'ipv4' : 'ipv6');
   return { mark, family, from };
 }
 
-/** Addresses with one port, where 0 is every port; of one address the last is the first. */
+/** Reads a group entry as a range of addresses with one port. Port 0 means every port. */
 function readRange(from: BoundDirective) {
   const [text = '', portText] = from.directive.words.map(({ value }) => value);
   const start = readServerAddress(text, portText);
@@ -134,7 +134,7 @@ function endOfNetwork(text: string, first: IpAddress): IpAddress | string {
   return withValue(first, first.value | mask);
 }
 
-/** `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9` (the last group, in hexadecimal). */
+/** Returns the last address of a range such as `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9`, or an error text. */
 function endOfRange(text: string, first: IpAddress): IpAddress | string {
   const dash = text.indexOf('-');
   if (dash < 0) return first;

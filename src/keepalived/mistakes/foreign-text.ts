@@ -5,7 +5,7 @@ import { quoteText } from '../../shell/quote-text.ts';
 import { type BoundDirective, indentOf, sourceText, stretch, walkBound } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
-/** What Git writes, and what each mark means; the second one only with merge.conflictStyle diff3. */
+/** Git's conflict markers and their descriptions. The second appears only with merge.conflictStyle diff3. */
 const marks = new Map([
   ['<<<<<<<', 'the conflict starts here'],
   ['|||||||', 'the common ancestor starts here'],
@@ -25,7 +25,7 @@ function markOf({ directive }: BoundDirective): Mark | undefined {
   return text === undefined ? undefined : { sign: value, text, at: directive.span };
 }
 
-/** One message for each conflict, from its first mark to its last. A lone mark is one too, but for a line of =. */
+/** Reports each merge conflict once, from its first marker to its last. A line of = alone is not a conflict. */
 export function mergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
   const conflicts: [Mark, ...Mark[]][] = [];
   for (const mark of [...walkBound(directives)].flatMap((bound) => markOf(bound) ?? [])) {
@@ -47,7 +47,7 @@ function conflictMessage([first, ...others]: readonly [Mark, ...Mark[]]): Diagno
   });
 }
 
-/** Signs that mean something elsewhere and nothing in keepalived.conf. One message a line: the first that is found. */
+/** Reports quotes, punctuation and characters that do not belong in keepalived.conf, at most one per line. */
 export function foreignSigns(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkBound(directives)].flatMap((bound) =>
     markOf(bound)
@@ -90,7 +90,7 @@ function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
   const isScript = bound.kind === 'keyword' && bound.spec?.type === 'script';
   for (const [index, word] of bound.directive.words.entries()) {
     const found = word.quoted && !isScript ? undefined : hiddenCharacters(word.value);
-    // A byte order mark has a message of its own.
+    // A byte order mark at the start of the file is reported by another message.
     const isMark = word.span.line === 1 && word.span.column === 1 && word.value.startsWith('\uFEFF');
     if (!found || isMark) continue;
     const run = word.quoted ? undefined : hiddenRun(bound.directive, index);
@@ -107,7 +107,10 @@ function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
   return undefined;
 }
 
-/** The words from this one on that all have such characters: an indentation copied from a web page is several. */
+/**
+ * Returns the consecutive words with hidden characters that start at `first`. Indentation that was copied from a web
+ * page can form several such words.
+ */
 function hiddenRun(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || hiddenCharacters(value) === undefined;
   const behind = directive.words.findIndex((word, index) => index > first && isPlain(word));
@@ -139,7 +142,7 @@ function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | u
 function commentSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
   const word = directive.words[index];
-  // Behind the value of a keyword it is a surplus word.
+  // After the value of a keyword, `//` is only an extra word, which Keepalived ignores.
   if (!word || (kind === 'keyword' && (index > 0 || !verdict))) return undefined;
   return punctuation(
     word.span,
@@ -156,7 +159,7 @@ function equalsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | 
   const glued = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
   if (verdict?.kind === 'unknown' && glued) {
     const rest = glued[2] ?? '';
-    // Where the value follows as a word of its own the sign alone goes.
+    // If the value is a separate word, the suggestion only removes the `=` or `:`.
     const isTouched = second?.span.column === head.span.endColumn;
     const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
     const sign = head.value[glued[1]?.length ?? 0] ?? '=';
@@ -199,7 +202,7 @@ function lastSign({ kind, spec, directive }: BoundDirective): Diagnostic | undef
   const word = directive.words.at(-1);
   if (!word || word.quoted || !word.value.endsWith(';')) return undefined;
   const isAlone = word.value === ';' && directive.words.length > 1;
-  // A surplus word after a value has no effect, and a shell line has a message of its own.
+  // A separate `;` after a value is harmless, and a `;` in a shell command is reported by another message.
   if (kind === 'keyword' && (spec?.type === 'script' ? directive.words.length === 2 : isAlone))
     return undefined;
   return punctuation(
@@ -223,9 +226,9 @@ function punctuation(at: Span, summary: string, help: string, text: string | und
   return report(mistakeFindings.foreignPunctuation, { summary, detail, at, help, suggestion: { at, text } });
 }
 
-/** Blanks to the eye that separate nothing. */
+/** Matches characters that look like spaces but do not separate words in Keepalived. */
 const blanks = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
-/** Nothing to the eye. */
+/** Matches invisible characters, such as the zero-width space. */
 const invisible = /[\u00ad\u200b-\u200f\u2060\ufeff]/g;
 const fullWidth = /[\uff01-\uff5e]/;
 
@@ -237,11 +240,13 @@ const names: Readonly<Record<string, string>> = {
   '\ufeff': 'a byte order mark',
 };
 
-/** What a word with such characters was probably meant to be, and the name of the first; undefined for a word without. */
+/**
+ * Returns the name of the first hidden character in a word, and the corrected word. Returns undefined if there is none.
+ */
 function hiddenCharacters(word: string): { name: string; meant: string } | undefined {
   const seen = word.replace(blanks, ' ').replace(invisible, '');
   const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
-  // Full-width signs are at home in names in Chinese or Japanese: only what is ASCII otherwise is meant to be ASCII.
+  // Full-width characters are normal in Chinese and Japanese names, so only otherwise ASCII words are corrected.
   const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
   if (meant === word) return undefined;
   const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
@@ -260,7 +265,10 @@ interface Found {
   readonly at: Span;
 }
 
-/** What makes a text something else than a keepalived.conf: then this is all there is to say of it. */
+/**
+ * Returns an error if the text is an unrendered template, or a copy with a prefix on each line. No other message is
+ * useful for such a text.
+ */
 export function notAConfiguration(
   { sources }: NodeText,
   node: string,
@@ -273,7 +281,7 @@ export function notAConfiguration(
   );
   const find = (sign: RegExp): Found | undefined => {
     for (const { file, line, content } of lines) {
-      // Keepalived reads no more of a line at a time.
+      // Keepalived reads only about 1000 characters of a line at a time, so the search stops there too.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
       if (text === undefined) continue;
       const column = before.length + 1;
@@ -299,8 +307,8 @@ const ofShell = 'envsubst or a shell';
 const mayBeOther = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * What is before a sign: neither a comment nor quotes, no command, which may have braces of its own, and no router_id, which
- * may be any text.
+ * Matches the start of a line before template syntax, which must be outside comments and quotes. Lines with a command,
+ * a password or a router_id are excluded, because their values may legitimately contain braces.
  */
 const before =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
@@ -317,15 +325,15 @@ const languages: readonly (readonly [string, RegExp])[] = [
   ['Jinja', new RegExp(`${before}(\\{\\{.*\\}\\})`)],
 ];
 
-/** A variable of a shell: in braces anywhere, without them only as a whole value. */
+/** Matches a shell variable: `${NAME}` anywhere, or `$NAME` as a whole value. */
 const variable = new RegExp(
   `${before}(\\$\\{[A-Za-z]\\w*(?::?[-=?+][^}]*)?\\}|(?<=^\\s*(?:\\w+\\s+)?)\\$[A-Za-z]\\w*(?=(?:/\\d+)?\\s*$))`,
 );
 
-/** Who defines names for Keepalived knows that the others are not replaced: these have a message of their own. */
+/** Matches Keepalived's own definitions and loops. A file that uses them is not treated as an envsubst template. */
 const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 
-/** What screens, mails and comparisons put before each line: numbers, +, >, | or the name of the file. */
+/** Matches a prefix that copying has put before vrrp_instance: a line number, +, >, a vertical bar or a file name. */
 const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
 
 function template({ at }: Found, language: string, node: string): Diagnostic {

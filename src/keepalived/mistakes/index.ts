@@ -8,8 +8,8 @@ import { findLostCheckers } from './lost-checkers.ts';
 import { scriptAccount, scriptMistakes, trackingMistakes, untrackedScripts } from './scripts.ts';
 
 /**
- * Typical mistakes, each reported with what Keepalived does and what was probably intended. `written` still has the
- * passwords, of which no message holds any.
+ * Finds common mistakes, and reports for each what Keepalived does and what was probably intended. `written` is the
+ * syntax tree with unmasked passwords. No message contains a password.
  */
 export function mistakesIn(written: ConfigurationAst, configuration: NodeConfiguration): Diagnostic[] {
   const { directives, instances, syncGroups, release } = configuration;

@@ -16,7 +16,7 @@ import {
 import { parseIpAddress } from '../words/ip-address.ts';
 import { mistakeFindings } from './findings.ts';
 
-/** Lines of an instance that do something else than they say. */
+/** Finds lines of an instance that do not have the effect that their author probably expects. */
 export function instanceMistakes(instance: VrrpInstance): Diagnostic[] {
   return [
     interfaceName(instance),
@@ -28,13 +28,13 @@ export function instanceMistakes(instance: VrrpInstance): Diagnostic[] {
   ].flat();
 }
 
-/** A name that no interface has. Whether one exists is not in the file, but these do nowhere. */
+/** Reports an `interface` value that cannot be a real interface, such as an alias or an IP address. */
 function interfaceName(instance: VrrpInstance): Diagnostic | [] {
   const line = childrenNamed(instance.directive, 'interface').at(-1);
   const name = line ? argumentOf(line) : '';
   const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
   const isAddress = parseIpAddress(name.split('/', 1)[0] ?? '') !== undefined;
-  // The kernel accepts such a name, but it is not used in practice.
+  // The kernel accepts names with such punctuation, but in practice they are typing mistakes.
   const hasSign = /[;,]$|^=|^['“‘].*['”’]$/.test(name);
   if (!line || (alias === undefined && !isAddress && !hasSign)) return [];
   const help = isAddress
@@ -49,7 +49,7 @@ function interfaceName(instance: VrrpInstance): Diagnostic | [] {
   });
 }
 
-/** `nopreempt off` is nopreempt: neither keyword takes a value. */
+/** Reports a boolean after nopreempt or preempt. Keepalived ignores it, so `nopreempt off` means nopreempt. */
 function preemptionWords({ directive }: VrrpInstance): Diagnostic[] {
   return childrenNamed(directive, 'nopreempt', 'preempt').flatMap((line) => {
     const [keyword, word] = line.directive.words;
@@ -123,7 +123,7 @@ function authType(line: BoundDirective): Diagnostic {
   });
 }
 
-/** Measured with 2.2.7: these make it a unicast instance without receivers. */
+/** Reports unicast keywords in an instance without peers, for which Keepalived uses multicast (measured with 2.2.7). */
 function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
   if (unicastPeers.length > 0 || childrenNamed(directive, 'unicast_fault_no_peer').length > 0) return [];
   const [first] = childrenNamed(directive, ...unicastKeywords, 'unicast_ttl');
@@ -165,7 +165,7 @@ function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic 
   });
 }
 
-/** Entries of virtual_ipaddress and virtual_ipaddress_excluded that mean something else to Keepalived. */
+/** Finds VIP entries with a netmask, a missing prefix length, or several addresses on one line. */
 export function addressMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   return blocks
     .filter(({ keywords, verdict }) => keywords[0] === 'vrrp_instance' && !verdict)
@@ -177,7 +177,7 @@ export function addressMistakes(blocks: readonly BoundDirective[]): Diagnostic[]
     });
 }
 
-/** 24 for 255.255.255.0; undefined for what is no netmask. */
+/** Converts a netmask such as 255.255.255.0 to its prefix length. Returns undefined if the text is not a netmask. */
 function maskBits(text: string): number | undefined {
   const address = parseIpAddress(text);
   if (address?.family !== 'ipv4' || !text.startsWith('2')) return undefined;
@@ -194,7 +194,7 @@ function netmask({ directive }: BoundDirective): Diagnostic | [] {
   const bits = maskBits(mask) ?? (follows && maskBits(follows.value));
   if (bits === undefined || !parseIpAddress(address)) return [];
   const last = maskBits(mask) === undefined ? index : 0;
-  // Only a word such as netmask may be between them.
+  // Only the word `netmask` or `mask` may stand between the address and its netmask.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
   const found = stretch(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
@@ -206,14 +206,14 @@ function netmask({ directive }: BoundDirective): Diagnostic | [] {
   });
 }
 
-/** An address without a prefix length next to others that have one: reported once for an instance. */
+/** Reports, once per instance, IPv4 addresses that have no prefix length although other addresses have one. */
 function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
   const ipv4 = entries
     .map(({ directive }) => directive.words)
     .filter(([{ value }]) => parseIpAddress(value.split('/', 1)[0] ?? '')?.family === 'ipv4')
     // 0.0.0.0 never appears on an interface, so its prefix length does not matter.
     .filter(([{ value }]) => !/^0\.0\.0\.0(?:\/|$)/.test(value))
-    // Next to a peer Keepalived uses none.
+    // Keepalived ignores the prefix length of an address that has a peer.
     .filter((words) => words.every(({ value }) => value !== 'peer'));
   const without = ipv4.flatMap(([head, next]) =>
     !head.value.includes('/') && maskBits(next?.value ?? '') === undefined ? [head] : [],
@@ -230,7 +230,7 @@ function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
   });
 }
 
-/** Several addresses on a line, without options between them. */
+/** Reports a line that consists of several addresses. Keepalived uses only the first. */
 function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
   const { words } = directive;
   const isAddress = ({ value }: { value: string }) =>
@@ -250,7 +250,7 @@ function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
   });
 }
 
-/** What Keepalived makes of a password. No message holds any of it. */
+/** Reports passwords that Keepalived does not use as written. The messages contain no part of a password. */
 export function passwordMistakes(ast: ConfigurationAst): Diagnostic[] {
   return directivesOf(ast.statements).flatMap(({ words: [keyword, password, surplus] }) => {
     if (keyword.value !== 'auth_pass' || !password) return [];
@@ -284,7 +284,7 @@ function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {
   };
 }
 
-/** The same instance twice with another state or priority: the files of two nodes, one after the other. */
+/** Reports an instance that is defined twice with a different state or priority, as if for two nodes. */
 export function secondNodes(blocks: readonly BoundDirective[]): Diagnostic[] {
   const seen = new Map<string, BoundDirective>();
   for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {
@@ -313,7 +313,7 @@ function secondNodeMessage(
   second: BoundDirective,
   blocks: readonly BoundDirective[],
 ): Diagnostic {
-  // Where the second node's text probably begins: at its own global_defs, else at the repeated instance.
+  // The second node's part probably begins at its own global_defs, or else at the repeated instance.
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
   const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
   const role = (block: BoundDirective) =>

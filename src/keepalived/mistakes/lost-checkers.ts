@@ -8,7 +8,7 @@ const checkerKeywords = [
   ...['DNS_CHECK', 'MISC_CHECK', 'PING_CHECK', 'FILE_CHECK', 'BFD_CHECK'],
 ];
 
-/** Reports checkers that Keepalived does not read: misspelt, outside a real_server, or unknown to the release. */
+/** Reports health checks that Keepalived ignores because their keyword is misspelt, misplaced or too new. */
 export function findLostCheckers(blocks: readonly BoundDirective[]): Diagnostic[] {
   const virtualServers = blocks.filter(
     ({ keywords, verdict }) => keywords[0] === 'virtual_server' && !verdict,

@@ -16,14 +16,14 @@ import {
 } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
-/** Commands as people write them for a shell, and what Keepalived says of all scripts together. */
+/** Reports script commands that need a shell, and scripts that run without enable_script_security. */
 export function scriptMistakes(directives: readonly BoundDirective[], release: Release): Diagnostic[] {
   const lines = [...walkBound(directives)].filter(
     ({ kind, spec, verdict }) => kind === 'keyword' && spec?.type === 'script' && !verdict,
   );
   return [
     isAtLeast(release, '1.3.0') ? scriptSecurity(directives, lines, release) : [],
-    // Before 2.0 a shell runs what is more than words.
+    // Releases before 2.0 run commands through a shell, so shell syntax works there.
     isAtLeast(release, '2.0.0') ? lines.flatMap((line) => shellSyntax(line, release)) : [],
   ].flat();
 }
@@ -35,7 +35,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(openedPath(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
-  // What is behind the quotes is another mistake, with its own message. An escaped quote cuts the word, not the command.
+  // Shell syntax after the closing quote is reported by another message. An escaped quote does not end the command.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && sourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
@@ -57,13 +57,13 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
   });
 }
 
-/** One message for the file; of several files the first one's is shown. */
+/** Reports that enable_script_security is missing, once per configuration. Only the first node's message is shown. */
 function scriptSecurity(
   directives: readonly BoundDirective[],
   lines: readonly BoundDirective[],
   release: Release,
 ): Diagnostic | [] {
-  // What it disables, or only has opened, Keepalived does not complain of.
+  // Keepalived logs no security violation for a disabled script, or for a `</path` check that only opens a file.
   const first = lines.find(({ directive }) => {
     const [command = ''] = readScriptCall(directive.text, release).argv;
     return command !== '' && openedPath(command) === undefined && !isNoProgram(command, release);
@@ -86,7 +86,10 @@ interface Called {
   readonly from: BoundDirective;
 }
 
-/** Script security without script_user: all scripts depend on an account that no package makes. One message for the file. */
+/**
+ * Warns once that scripts depend on the account keepalived_script, which no package creates. That is the case if
+ * enable_script_security is set without script_user.
+ */
 export function scriptAccount(
   configuration: NodeConfiguration,
   idle: ReadonlySet<BoundDirective>,
@@ -133,7 +136,7 @@ function checkerScripts({ virtualServers }: NodeConfiguration): Called[] {
   ];
 }
 
-/** Blocks that list names, and the root blocks that define them. */
+/** Maps each track list to the top-level keywords that define the objects in it. */
 const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_script: ['vrrp_script'],
   track_file: ['vrrp_track_file', 'track_file'],
@@ -141,10 +144,10 @@ const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_bfd: ['bfd_instance'],
 };
 
-/** A text with more names than this that nothing defines is no keepalived.conf: what each may have meant is not looked for. */
+/** Suggestions stop after this many undefined names, because such a file is not a real keepalived.conf. */
 const worthSuggesting = 200;
 
-/** Entries of track blocks whose name is defined further down, or not at all while a similar one is. */
+/** Reports track entries whose name is defined only later in the file, or is probably misspelt. */
 export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
   const known = new Map(
@@ -161,7 +164,7 @@ export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[
       return list.children.flatMap((entry) => {
         const name = entry.directive.words[0].value;
         const definition = defined.definitions.get(name);
-        // Signs have a message of their own.
+        // A name with a comma or semicolon is reported by the message about punctuation.
         if (/[,;]/.test(name) || above.has(definition)) return [];
         const suggests = definition !== undefined || ++undefinedNames <= worthSuggesting;
         return suggests ? entryMistake(entry, defined, spoilt) : [];
@@ -172,7 +175,7 @@ export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[
 
 interface Defined {
   readonly keyword: string;
-  /** The first one of each name. */
+  /** The first definition of each name. */
   readonly definitions: ReadonlyMap<string, BoundDirective>;
 }
 
@@ -181,7 +184,7 @@ function definedBy(keywords: readonly [string, ...string[]], blocks: readonly Bo
   return { keyword: keywords[0], definitions: new Map(lastFirst.map((block) => [argumentOf(block), block])) };
 }
 
-/** @param spoilt - Blocks whose keyword Keepalived does not know. */
+/** @param spoilt - The top-level blocks with an unknown keyword, which may be misspelt definitions. */
 function entryMistake(
   entry: BoundDirective,
   { keyword, definitions }: Defined,
@@ -227,7 +230,10 @@ function entryMistake(
   });
 }
 
-/** The checks that no entry names, not even a misspelt one. None where a missing file may have the entry. */
+/**
+ * Returns the vrrp_scripts that no track_script entry names, even with a misspelling. Returns an empty list if an
+ * included file is missing, because that file may have the entry.
+ */
 export function untrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;
   if (instances.length === 0 || lacksFiles) return [];
@@ -242,7 +248,7 @@ export function untrackedScripts(configuration: NodeConfiguration): VrrpScript[]
   return scripts.filter(({ name }) => !meant.has(name));
 }
 
-/** Checks that never run, except those that another node tracks: of these the comparison of the nodes tells. */
+/** Reports vrrp_scripts that no node tracks. If only some nodes track a script, the comparison of nodes reports it. */
 export function neverTracked(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const tracked = new Set(
     configurations.flatMap(({ instances }) =>

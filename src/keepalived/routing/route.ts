@@ -25,9 +25,9 @@ import {
   takeNamed,
 } from './routing-configuration.ts';
 
-// First what routes and rules have in common (rule.ts uses it too), then nexthops, metrics and the route itself.
+// This file begins with the helpers that routes share with rule.ts. Nexthops, metrics and the route itself follow.
 
-/** The reader of an option under any of its spellings, of which the first one is in the table. */
+/** Returns the parser for a route or rule option in any spelling. `options` is keyed by the first spelling. */
 export function optionIn<Reader>(
   options: Readonly<Record<string, Reader>>,
   kind: 'route' | 'rule',
@@ -36,17 +36,17 @@ export function optionIn<Reader>(
   return entryIn(options, findToken(entryShapes[kind], word)?.words[0] ?? word);
 }
 
-/** The protocol number by which Keepalived knows its own routes and rules. */
+/** The routing protocol number with which Keepalived marks its own routes and rules. */
 export const ownProtocol = 18;
 
 export interface EntryContext {
   readonly log: ReadingLog;
   readonly preferences: RulePreferences;
-  /** Only a static entry may name one. */
+  /** The names of the track groups defined so far. They are set only for static entries, which alone may name one. */
   readonly trackGroups?: readonly string[];
 }
 
-/** Keepalived's readers lose the word after the family (measured with 2.2.7). */
+/** Applies the option inet or inet6. Keepalived skips the next word by mistake (measured with 2.2.7). */
 export function takeFamily(words: EntryWords, family: Family): undefined {
   const { last } = words;
   words.agreeOn(family);
@@ -69,8 +69,8 @@ export function takeRealms(words: EntryWords): readonly NamedNumber[] | undefine
 }
 
 /**
- * A network after an option, whose name messages put before a word for everything. Such a word is of no family,
- * which is another one than any that was decided before.
+ * Reads the network after an option. Keepalived refuses `default`, `any` and `all` once the entry has an address
+ * family. `shown` is the text that the error message puts before that word.
  */
 export function takeNetwork(words: EntryWords, option: string, shown = ''): Network | 'default' | undefined {
   const network = words.network(option);
@@ -104,7 +104,10 @@ export function reportTrackGroup(name: string, words: EntryWords): void {
   });
 }
 
-/** A tracked entry has Keepalived's own protocol, and a group has an effect only with an interface. */
+/**
+ * Applies the tracking rules to a route or rule. A tracked entry always gets Keepalived's protocol number, and a
+ * track_group works only if the entry has an interface.
+ */
 export function settleTracking(
   words: EntryWords,
   kind: 'route' | 'rule',
@@ -122,8 +125,8 @@ export function settleTracking(
 }
 
 /**
- * What follows `nexthop`, to the end of the line. Keepalived keeps the route with the nexthops before the first one that it
- * cannot use.
+ * Reads the nexthops of a route, up to the end of the line. At the first invalid nexthop, Keepalived stops and keeps
+ * the route with the earlier nexthops.
  */
 function takeNexthops(words: EntryWords): Nexthop[] {
   const nexthops: Nexthop[] = [];
@@ -148,7 +151,7 @@ function takeNexthops(words: EntryWords): Nexthop[] {
   return nexthops;
 }
 
-/** Reads one option. A text is the reason why this nexthop and all that follow are lost. */
+/** Reads one option of a nexthop. A string result is the reason why this and all later nexthops are dropped. */
 type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Nexthop> | string;
 
 const mixed = 'it mixes IPv4 and IPv6';
@@ -186,22 +189,25 @@ const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
 
 type Tunnel = Extract<Encapsulation, { type: 'ip' | 'ip6' }>;
 
-/** What follows `encap`: a type, and its attributes up to the first word that is not one. */
+/** Reads the encapsulation type after `encap`, and all attributes that follow it. */
 function takeEncapsulation(words: EntryWords): Encapsulation | undefined {
   const type = words.peek();
   words.skip();
   if (type === 'ip' || type === 'ip6') return takeTunnel(type, words);
   if (type === 'mpls') return { type, labels: takeLabels(words) };
   if (type === 'ila') return { type, locator: takeLocator(words) };
-  // Without a type, and after one that it does not know, Keepalived continues with the route.
+  // If the encapsulation type is missing or unknown, Keepalived ignores the option and keeps the route.
   if (type === undefined) words.doWithout('encap', 'no type follows');
   else words.doWithout(`encap ${type}`, 'not a type that Keepalived knows');
-  // The word after it is lost too (measured with 2.2.7).
+  // Keepalived also skips the word after an unknown type (measured with 2.2.7).
   words.skip();
   return undefined;
 }
 
-/** Pairs of a name and a value. A value that cannot be used ends them: its name is then read as an option of the route. */
+/**
+ * Reads the attributes of a tunnel as pairs of name and value. At an invalid value the function stops, and the
+ * attribute's name is then read as an option of the route.
+ */
 function takeTunnel(type: Tunnel['type'], words: EntryWords): Tunnel {
   const tunnel: Tunnel = { type };
   let problem: string | undefined;
@@ -222,7 +228,7 @@ function takeTunnel(type: Tunnel['type'], words: EntryWords): Tunnel {
   return { ...tunnel, destination: undefined, source: undefined };
 }
 
-/** A text says why the value cannot be used. */
+/** Reads one attribute of a tunnel. A string result is the reason why the value is invalid. */
 type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
 
 const attributesOf = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
@@ -243,7 +249,7 @@ function number(field: 'id' | 'ttl' | 'flags', high: number, name: string = fiel
     const text = words.take();
     const value = readStrictWhole(text, 0, high);
     if (value === undefined) return `${name} ${text} is not a valid number`;
-    // Only 32 of the 64 bits of an id are used (measured with 2.2.7).
+    // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { [field]: field === 'id' ? Number(BigInt.asUintN(32, BigInt(text.trim()))) : value };
   };
 }
@@ -256,7 +262,7 @@ function address(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): Attr
   };
 }
 
-/** Up to two labels, as 2.2.7 has room for. */
+/** Reads the MPLS labels of a route. Keepalived 2.2.7 accepts at most two. */
 function takeLabels(words: EntryWords): number[] {
   const text = words.peek();
   words.skip();
@@ -269,7 +275,7 @@ function takeLabels(words: EntryWords): number[] {
   return [];
 }
 
-/** Four hexadecimal groups. */
+/** Reads an ILA locator, which consists of four groups of hexadecimal digits. */
 function takeLocator(words: EntryWords): string | undefined {
   const text = words.peek();
   words.skip();
@@ -277,7 +283,7 @@ function takeLocator(words: EntryWords): string | undefined {
   return words.doWithout('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
 }
 
-/** Names of metrics that are a plain number, and how large it may be. */
+/** The route metrics that are plain numbers, each with its field name and its maximum. */
 const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   hoplimit: ['hoplimit', 255],
   window: ['window', 4_294_967_295],
@@ -287,7 +293,7 @@ const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> =
   fastopen_no_cookie: ['fastopenNoCookie', 1],
 };
 
-/** Names of metrics that are a time, and the kernel's units in a millisecond. */
+/** The route metrics that are times, each with its field name and the number of kernel units per millisecond. */
 const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   rtt: ['rtt', 8],
   rttvar: ['rttvar', 4],
@@ -296,7 +302,7 @@ const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
 
 const lockable = ['mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl', ...Object.keys(times)];
 
-/** Reads what follows a metric's name. False where it is no metric. */
+/** Reads the value of a route metric into `metrics`. Returns false if `name` is not a metric. */
 function takeMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
   const [number, time] = [entryIn(numbers, name), entryIn(times, name)];
   const set = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
@@ -321,8 +327,9 @@ const lowMs = 200;
 const highMs = 120_000;
 
 /**
- * A time of a route: `300ms`, `1.5s`, or a bare number in the kernel's units, of which `unitsPerMs` make a millisecond. What
- * is outside 0.2 to 120 seconds is taken as the nearest inside, but no number may be larger than 120000 ms. In milliseconds.
+ * Parses the time of a route metric, and returns milliseconds. The text is `300ms`, `1.5s`, or a plain number in kernel
+ * units, of which `unitsPerMs` make a millisecond. The result is clamped to the range 0.2 to 120 seconds. A number
+ * above `120000 * unitsPerMs` is invalid.
  */
 export function readRoundTripMs(text: string, unitsPerMs: number): number | undefined {
   const unit = text.search(/[sS]/);
@@ -338,18 +345,18 @@ export function readRoundTripMs(text: string, unitsPerMs: number): number | unde
   return Math.min(highMs, Math.max(lowMs, isRaw ? value / unitsPerMs : isSeconds ? value * 1000 : value));
 }
 
-/** A route while it is read. */
+/** A route whose options are still being read. */
 interface Draft extends Omit<Route, 'family' | 'destination' | 'from'> {
   readonly destination?: Network | 'default' | undefined;
   readonly hasType?: boolean;
 }
 
-/** Reads what follows the name of an option, and tells what it makes of the route. */
+/** Reads the argument of a route option, and returns the fields of the route that the option sets. */
 type RouteOptionReader = (words: EntryWords, route: Draft, name: string) => Partial<Draft> | undefined;
 
 const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high: 1 };
 
-/** All options of a route but its metrics and those that decide how the rest of the line is read. */
+/** The parsers of the route options, except for metrics, track_group, nexthop and the destination. */
 const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   inet: (words) => takeFamily(words, 'ipv4'),
   inet6: (words) => takeFamily(words, 'ipv6'),
@@ -400,7 +407,7 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   add: () => ({ placement: 'add' }),
   prepend: () => ({ placement: 'prepend' }),
   append: () => ({ placement: 'append' }),
-  /** Makes two nexthops: the gateway so far, and this one. */
+  /** The old `or` syntax creates two nexthops: the previous gateway, and the gateway after `or`. */
   or(words, { nexthops, gateway }) {
     if (nexthops.length === 0) {
       const second = words.address('or');
@@ -415,8 +422,8 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
 };
 
 /**
- * Reads an entry of virtual_routes or, with the groups that are known, of static_routes. Undefined, with a diagnostic,
- * where Keepalived drops it.
+ * Reads an entry of virtual_routes or static_routes. `trackGroups` is given only for static routes. If Keepalived drops
+ * the entry, the function reports that and returns undefined.
  */
 export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryContext): Route | undefined {
   const words = new EntryWords(entry, log);
@@ -442,7 +449,7 @@ export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryCont
   return words.conclude('route') ? settle(words, route) : undefined;
 }
 
-/** The type of a route by its name or number, which must be a number that fits; `brd` is a broadcast. */
+/** Parses a route type that is given by name, or by a number up to 255. `brd` is short for broadcast. */
 export function routeType(word: string): string | undefined {
   if (word === 'brd') return 'broadcast';
   if (routeTypes.includes(word)) return word;
@@ -450,18 +457,19 @@ export function routeType(word: string): string | undefined {
   return number === undefined || number > 255 ? undefined : (routeTypes[number - 1] ?? String(number));
 }
 
-/** `to` DST, TYPE DST or DST; after `to` a type is no type (measured with 2.2.7). */
+/** Reads the destination of a route: `to DST`, `TYPE DST` or `DST`. No type may follow `to` (measured with 2.2.7). */
 function takeDestination(words: EntryWords, word: string): Partial<Draft> {
   const type = word === 'to' ? undefined : routeType(word);
   if (type === undefined && word !== 'to') words.back();
   const destination = takeNetwork(words, 'destination');
-  // Up to 2.3.1 the bit that notes a type is the one of `add` too (measured with 2.2.7).
+  // Up to 2.3.1, a route type also turns on `add`, because both share one flag bit (measured with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
 function settle(words: EntryWords, { destination = 'default', hasType, ...route }: Draft): Route {
   const { entry, family, log } = words;
-  // 2.3.2 learns the interface from the kernel, and notes `add` in a bit of its own (commits a205e87e, 9309a4be).
+  // Since 2.3.2, Keepalived gets a route's interface from the kernel, and `add` has its own flag bit (commits a205e87e
+  // and 9309a4be).
   const isNewer = isAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

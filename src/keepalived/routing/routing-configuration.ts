@@ -5,16 +5,16 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 import type { EntryWords } from '../words/entry-words.ts';
 import type { Family, IpAddress, Network } from '../words/ip-address.ts';
 
-/** A tunnel that packets of a route go into. */
+/** The tunnel encapsulation that a route applies to its packets. */
 export type Encapsulation =
   | {
       readonly type: 'ip' | 'ip6';
       readonly id?: number | undefined;
       readonly destination?: IpAddress | undefined;
       readonly source?: IpAddress | undefined;
-      /** `tc` of ip6. */
+      /** The type of service. For ip6, the option is called `tc`. */
       readonly tos?: NamedNumber | undefined;
-      /** `hoplimit` of ip6. */
+      /** The time to live. For ip6, the option is called `hoplimit`. */
       readonly ttl?: number | undefined;
       readonly flags?: number | undefined;
     }
@@ -26,7 +26,7 @@ export type Nexthop = Pick<Route, 'gateway' | 'device' | 'onLink' | 'realms' | '
   readonly weight?: number | undefined;
 };
 
-/** A metric of a route, and whether the kernel may not adjust it. */
+/** A metric of a route. `locked` is true if the kernel must not adjust the value. */
 export interface RouteMetric<T> {
   readonly value: T;
   readonly locked: boolean;
@@ -36,7 +36,7 @@ type Times = 'rtt' | 'rttvar' | 'rtoMin';
 type Lockable = 'mtu' | 'advmss' | 'reordering' | 'cwnd' | 'ssthresh' | Times;
 type Plain = 'hoplimit' | 'window' | 'initcwnd' | 'initrwnd' | 'quickack' | 'fastopenNoCookie';
 
-/** Options that say how traffic on a route behaves. Times are in milliseconds, of 200 to 120000. */
+/** The metrics of a route, such as its MTU and TCP settings. Times are in milliseconds, from 200 to 120000. */
 export type RouteMetrics = Readonly<
   Partial<
     Record<Lockable, RouteMetric<number>> &
@@ -47,19 +47,19 @@ export type RouteMetrics = Readonly<
 /** An entry of virtual_routes or static_routes. */
 export interface Route {
   readonly family: Family;
-  /** unicast, blackhole, …, or the number of a type without a name. */
+  /** The route type, such as unicast or blackhole. A type without a name is stored as its number. */
   readonly type: string;
-  /** How it is put among other routes to the same destination. */
+  /** How the route is inserted among other routes to the same destination. */
   readonly placement: 'prepend' | 'append' | 'add';
   readonly destination: Network;
-  /** `from`: which senders it is for. */
+  /** The source network to which the route applies, from the option `from`. */
   readonly sourceSelector?: Network | undefined;
-  /** `src`: the address that the host's own packets get. */
+  /** The source address for packets that the host itself sends, from the option `src`. */
   readonly preferredSource?: IpAddress | undefined;
   readonly gateway?: IpAddress | undefined;
   readonly device?: string | undefined;
   readonly table: NamedNumber;
-  /** `vrf`, whose table is used. */
+  /** The VRF whose routing table is used. */
   readonly vrf?: string | undefined;
   readonly tos?: NamedNumber | undefined;
   readonly protocol?: NamedNumber | undefined;
@@ -68,13 +68,13 @@ export interface Route {
   readonly onLink: boolean;
   readonly realms?: readonly NamedNumber[] | undefined;
   readonly expiresSeconds?: number | undefined;
-  /** Of the router: low 3, medium 0, high 1. */
+  /** The IPv6 router preference: 3 for low, 0 for medium and 1 for high. */
   readonly preference?: number | undefined;
   readonly ttlPropagate?: boolean | undefined;
   readonly metrics: RouteMetrics;
   readonly encapsulation?: Encapsulation | undefined;
   readonly nexthops: readonly Nexthop[];
-  /** The instance goes to FAULT with its interface, and comes back when it is deleted. */
+  /** True if Keepalived restores the route when it is deleted, and goes to FAULT when the route's interface is down. */
   readonly tracked: boolean;
   readonly trackGroup?: string | undefined;
   readonly from: BoundDirective;
@@ -96,7 +96,7 @@ export interface RoutingRule {
   readonly inverted: boolean;
   readonly source?: Network | undefined;
   readonly destination?: Network | undefined;
-  /** Its own, or the one that Keepalived counted out for it. */
+  /** The configured preference of the rule, or the one that Keepalived assigned automatically. */
   readonly preference: number;
   readonly tos?: NamedNumber | undefined;
   readonly fwmark?: { readonly value: number; readonly mask?: number } | undefined;
@@ -117,21 +117,21 @@ export interface RoutingRule {
   readonly from: BoundDirective;
 }
 
-/** What the next rule without a preference gets: they are counted out downwards through the whole file. */
+/** The next automatic rule preference for each address family. Keepalived counts down through the whole file. */
 export type RulePreferences = Record<Family, number>;
 
-/** A number, or a name that the host's own files must know. */
+/** A number, or a name that must be defined in a file on the host, such as /etc/iproute2/rt_tables. */
 export type NamedNumber = number | string;
 
 interface NameSpace {
   readonly what: string;
   readonly file: string;
   readonly high: number;
-  /** Names that Keepalived knows without the file. */
+  /** The built-in names, which Keepalived accepts even if the file does not define them. */
   readonly known: Readonly<Record<string, number>>;
 }
 
-/** What Keepalived looks up by number or name, as in 2.2.7. */
+/** The routing values that may be given by name or by number, as in Keepalived 2.2.7. */
 export const routingNames = {
   table: {
     what: 'table',
@@ -173,7 +173,7 @@ export const routingNames = {
   group: { what: 'interface group', file: '/etc/iproute2/group', high: 2_147_483_647, known: {} },
 } as const satisfies Record<string, NameSpace>;
 
-/** A number as C writes it: decimal, 0x or octal; a minus sign counts down from 2^32. Undefined for anything else. */
+/** Parses a decimal, hexadecimal or octal number as an unsigned 32-bit C integer. Negative numbers wrap around. */
 export function parseCNumber(text: string): number | undefined {
   const match = /^[ \t\n\v\f\r]*([+-]?)(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)$/.exec(text);
   if (!match?.[2]) return undefined;
@@ -183,18 +183,18 @@ export function parseCNumber(text: string): number | undefined {
   return Number(BigInt.asUintN(32, match[1] === '-' ? -value : value));
 }
 
-/** The next word, looked up. A name that only the host's files can know stays one, with a message. */
+/** Reads the next word as a number or name. A name that only the host can resolve is kept, and gets a note. */
 export function takeNamed(words: EntryWords, space: NameSpace): NamedNumber {
   const value = nameOrNumber(words.take(), space);
   if (value === undefined) words.drop(`${space.what} ${words.last.value} is above ${space.high}`);
-  // Its lines are a number and one word, up to a #.
+  // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
     words.drop(`${space.what} ${value} is not a valid name for ${space.file}`);
   else reportNames([value], words, space);
   return value ?? 0;
 }
 
-/** FROM/TO or TO. Undefined where one of them is too large. */
+/** Reads realms in the form FROM/TO or TO. Returns undefined if one of the numbers is too large. */
 export function readRealms(words: EntryWords): readonly NamedNumber[] | undefined {
   const values = cut(words.take(), '/').map((part = '') => nameOrNumber(part, routingNames.realm));
   const usable = values.filter((value) => value !== undefined);

@@ -25,20 +25,20 @@ import {
   takeNamed,
 } from './routing-configuration.ts';
 
-/** A rule while it is read. */
+/** A routing rule whose options are still being read. */
 type Draft = Partial<Omit<RoutingRule, 'family' | 'source' | 'destination' | 'preference' | 'from'>> &
   Pick<RoutingRule, 'inverted' | 'tracked'> & {
     readonly preference?: number | undefined;
     readonly source?: Network | 'default' | undefined;
     readonly destination?: Network | 'default' | undefined;
-    /** An option is given that only a look-up in a table can have. */
+    /** True if the rule has an option that is valid only if its action is a table lookup. */
     readonly needsTable?: boolean;
   };
 
-/** Reads what follows the name of an option, and tells what it makes of the rule. */
+/** Reads the argument of a rule option, and returns the fields of the rule that the option sets. */
 type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefined;
 
-/** All options of a rule but its actions by name. */
+/** The parsers of the rule options, except for track_group and actions such as goto and blackhole. */
 const options: Readonly<Record<string, OptionReader>> = {
   inet: (words) => takeFamily(words, 'ipv4'),
   inet6: (words) => takeFamily(words, 'ipv6'),
@@ -55,7 +55,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     return preference === undefined ? words.drop(`preference ${text} is not a number`) : { preference };
   },
   tos: (words) => ({ tos: takeNamed(words, routingNames.tos) }),
-  /** VALUE[/MASK]; nothing is 0. */
+  /** Reads a firewall mark in the form VALUE[/MASK]. An empty part means 0. */
   fwmark(words) {
     const text = words.take();
     const [value, mask] = cut(text, '/').map((part = '') => (part === '' ? 0 : parseUnsigned(part)));
@@ -74,7 +74,7 @@ const options: Readonly<Record<string, OptionReader>> = {
   'tunnel-id'(words) {
     const text = words.take();
     if (readStrictWhole(text, 0, 2 ** 64) === undefined) return words.drop(`tunnel-id ${text} is invalid`);
-    // Only 32 of its 64 bits are used (measured with 2.2.7).
+    // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
   },
   uidrange(words) {
@@ -88,7 +88,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     if (protocol !== undefined) return { protocol };
     return words.doWithout(`protocol ${text}`, 'not a number from 0 to 255');
   },
-  /** By a number up to 127 (measured with 2.2.7), or by a name of the host's. */
+  /** Reads an IP protocol as a number up to 127 (measured with 2.2.7), or as a name from /etc/protocols. */
   ipproto(words) {
     const text = words.peek() ?? '';
     const isNumber = /^\s*\d/.test(text);
@@ -102,7 +102,7 @@ const options: Readonly<Record<string, OptionReader>> = {
   no_track: () => ({ tracked: false }),
 };
 
-/** Reads an entry of virtual_rules or static_rules. Undefined, with a diagnostic, where Keepalived drops it. */
+/** Reads an entry of virtual_rules or static_rules. If Keepalived drops it, reports that and returns undefined. */
 export function readRule(entry: BoundDirective, context: EntryContext): RoutingRule | undefined {
   const { log, trackGroups } = context;
   const words = new EntryWords(entry, log);
@@ -128,7 +128,7 @@ export function readRule(entry: BoundDirective, context: EntryContext): RoutingR
   return words.conclude('rule') && action ? settle(words, { ...rule, action }, context) : undefined;
 }
 
-/** A rule has one action; a second one drops it. */
+/** Sets the action of a rule. Keepalived drops a rule that has two actions. */
 function act(words: EntryWords, rule: Draft, action: RuleAction): Partial<Draft> | undefined {
   return rule.action ? words.drop('it has two actions') : { action };
 }
@@ -171,7 +171,7 @@ function parseUnsigned(text: string): number | undefined {
   return text.trimStart().startsWith('-') ? undefined : parseCNumber(text);
 }
 
-/** A range, as C scans one: what follows the second number is nothing, and numbers that are too large wrap. */
+/** Parses LOW-HIGH as C's sscanf does: text after the second number is ignored, and large numbers wrap around. */
 function readRange(text: string, bits: 16 | 32): NumberRange | undefined {
   const [, low, high] = /^\s*([+-]?\d+)-\s*([+-]?\d+)/.exec(text) ?? [];
   if (low === undefined || high === undefined) return undefined;
@@ -179,7 +179,9 @@ function readRange(text: string, bits: 16 | 32): NumberRange | undefined {
   return { low: wrap(low), high: wrap(high) };
 }
 
-/** One port alone is no range to Keepalived: it does without (measured with 2.2.7). */
+/**
+ * Reads the port range of sport or dport. Keepalived ignores the option if it has a single port (measured with 2.2.7).
+ */
 function takePorts(
   words: EntryWords,
   field: 'sourcePorts' | 'destinationPorts',

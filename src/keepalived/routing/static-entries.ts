@@ -5,17 +5,17 @@ import { type EntryContext, readRoute } from './route.ts';
 import type { Route, RoutingRule } from './routing-configuration.ts';
 import { readRule } from './rule.ts';
 
-/** A track_group: instances that go to FAULT with the interface of a static entry. */
+/** A track_group, which lists the instances that go to FAULT when the interface of a static entry is down. */
 interface TrackGroup {
   readonly name: string;
   readonly directive: BoundDirective;
   readonly members: readonly string[];
 }
 
-/** What exists on a node while Keepalived runs, whatever its instances do. */
+/** The static addresses, routes and rules, which exist while Keepalived runs, in every VRRP state. */
 export type StaticEntries = ReturnType<StaticReader['settle']>;
 
-/** Reads an entry of static_ipaddress, and marks one that the kernel never adds as ignored. */
+/** Reads an entry of static_ipaddress. An address that the kernel never assigns is marked as ignored. */
 function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
   const found = readVirtualAddress(entry, context);
   if (!found || !isUnassignable(found)) return found;
@@ -29,7 +29,7 @@ function readStaticAddress(entry: BoundDirective, context: EntryContext): Virtua
   return found;
 }
 
-/** Gathers the static entries in the order of the text: a track_group must come before the entries that name it. */
+/** Collects the static entries in file order, because a track_group must be defined before the entries that name it. */
 export class StaticReader {
   private readonly found = {
     trackGroups: [] as TrackGroup[],
@@ -43,7 +43,7 @@ export class StaticReader {
     this.context = context;
   }
 
-  /** Reads a block of the root; one of another kind is left alone. */
+  /** Reads a top-level block if it is a track_group or has static entries, and skips any other block. */
   read(block: BoundDirective): void {
     const { found } = this;
     const keyword = block.directive.words[0].value;
@@ -58,7 +58,7 @@ export class StaticReader {
     else if (keyword === 'static_rules') found.staticRules.push(...read(readRule));
   }
 
-  /** Members are looked up when everything is read: a group without any is removed, its entries stay. */
+  /** Returns the static entries, and removes unknown instances from the track groups. Call it after the last block. */
   settle(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
       for (const unknown of members.filter((member) => !instances.has(member)))

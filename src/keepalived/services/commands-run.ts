@@ -1,7 +1,7 @@
 import type { Span } from '../../../grammar/source/diagnostic.ts';
 import type { ReadScript } from '../tracking/keepalived-calls.ts';
 
-/** Whether a condition holds; undefined where only a run can tell. */
+/** The value of a shell condition. It is undefined if the value is known only when the script runs. */
 type Truth = boolean | undefined;
 
 const not = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
@@ -9,23 +9,23 @@ const both = (one: Truth, other: Truth): Truth =>
   one === false || other === false ? false : one === undefined || other === undefined ? undefined : true;
 const either = (one: Truth, other: Truth): Truth => not(both(not(one), not(other)));
 
-/** An `if`, a `case` or a group in braces that has begun. */
+/** An `if`, `case` or brace group of a shell script that is currently open. */
 interface Block {
-  /** What `case` compares; the others have none. */
+  /** The word that a `case` statement compares. It is absent for the other kinds of block. */
   readonly subject?: string;
-  /** Whether the branch runs. */
+  /** True if the current branch of the block runs. */
   runs: Truth;
-  /** Whether an earlier branch did. */
+  /** True if an earlier branch of the block has run. */
   earlier: Truth;
-  /** A label comes next. */
+  /** True if a `case` statement expects its next pattern label. */
   isBetween?: boolean;
 }
 
 const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
 
 /**
- * The commands of a shell script that run with these arguments, each on one line, with variables replaced. Branches that
- * compare an argument with a text are decided; of any other all branches count.
+ * Returns the commands that a shell script runs with the given arguments, with variables replaced. A condition that
+ * compares an argument with a fixed text selects one branch. For any other condition, all branches are included.
  */
 export function linesRun(script: string, given: readonly string[]): readonly Line[] {
   return new Run(given).follow(script);
@@ -36,7 +36,7 @@ interface Line {
   readonly line: number;
 }
 
-/** A function up to a brace at the end of its line. */
+/** Matches a shell function definition, up to a closing brace at the end of a line. */
 const definition =
   /^[ \t]*(?:function[ \t]+)?([\w-]+)[ \t]*(?:\(\))?[ \t]*\n?[ \t]*\{(.*\}|[\s\S]*?\n[ \t]*\})[ \t]*$/gm;
 
@@ -46,19 +46,19 @@ class Run {
   private readonly blocks: Block[] = [];
   private readonly found: Line[] = [];
   private hasEnded = false;
-  /** Of the commands before `&&` or `||`. */
+  /** The result of the previous commands, which decides whether a command after `&&` or `||` runs. */
   private status: Truth;
 
-  /** @param caller of a function */
+  /** @param caller - The evaluation that calls this shell function. Its variables and functions are inherited. */
   constructor(given: readonly string[], caller?: Run) {
     this.variables = new Map(caller?.variables);
     this.functions = new Map(caller?.functions);
     for (const [index, word] of given.entries()) this.variables.set(`${index + 1}`, word);
   }
 
-  /** @param before lines before it in its file */
+  /** @param before - The number of lines that precede this text in its file. */
   follow(script: string, before = 0): readonly Line[] {
-    // A line that continues, with empty ones behind it for those that it takes.
+    // Continued lines are joined, and empty lines are added after them to keep the line numbers correct.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
       const parts = lines.split('\\\n');
       return parts.join(' ') + '\n'.repeat(parts.length - 1);
@@ -84,7 +84,7 @@ class Run {
     return this.found;
   }
 
-  /** In a `case`, the text behind `BACKUP|FAULT)`. */
+  /** Evaluates a `case` label such as `BACKUP|FAULT)` at the start of the text, and returns the text after it. */
   private afterLabel(text: string): string {
     const block = this.blocks.at(-1);
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
@@ -131,7 +131,7 @@ class Run {
     } else if (text !== '') this.simple(text, joint, line);
   }
 
-  /** Whether a command is run after what came before it. */
+  /** True if the next command runs, given the operator before it and the result of the previous command. */
   private isNext(joint: string): Truth {
     return joint === '&&' ? this.status : joint === '||' ? not(this.status) : true;
   }
@@ -145,7 +145,7 @@ class Run {
       if (name !== undefined && !value.includes('$')) this.variables.set(name, value);
       else if (each !== undefined) this.variables.set(each, values);
       else if (this.functions.has(text.split(' ', 1)[0] ?? '')) this.call(text.split(' '));
-      // What is only said, and what another node does.
+      // Commands that only print text, or that run on another host through ssh, are left out.
       else if (!/^(?:echo|printf|logger|ssh) /.test(text)) this.found.push({ text, line });
       if (runs && /^(?:exit|return)\b/.test(text)) this.hasEnded = true;
     }
@@ -159,12 +159,12 @@ class Run {
   private call([name = '', ...given]: readonly string[]): void {
     const called = this.functions.get(name);
     const inside = new Run(given, this);
-    // One that calls itself would never end.
+    // The function is hidden from its own body, because a recursive call would never end.
     inside.functions.delete(name);
     if (called) this.found.push(...inside.follow(called.text, called.line));
   }
 
-  /** Without quotes, and with the values of arguments and variables. */
+  /** Replaces arguments and known variables with their values, and removes quotes. */
   private replaced(text: string): string {
     return text
       .replace(/\$\{?(\w+)(,,|\^\^)?\}?/g, (whole, name: string, letters?: string) => {
@@ -177,37 +177,39 @@ class Run {
   }
 }
 
-/** `[ BACKUP = MASTER ]` and `test`, with one comparison. */
+/** Evaluates a single string comparison in `[ ]`, `[[ ]]` or `test`, such as `[ BACKUP = MASTER ]`. */
 function comparisonIn(text: string): Truth {
   const [, left = '', sign, right = ''] = /^(?:\[\[?|test) (\S+) (==?|!=) (\S+)(?: \]\]?)?$/.exec(text) ?? [];
   const isSame = isLike(left, right);
   return sign === undefined ? undefined : sign === '!=' ? not(isSame) : isSame;
 }
 
-/** A pattern of the shell; undefined if text or pattern are known only when the script runs. */
+/** Matches a text against a shell pattern. Returns undefined if either is known only when the script runs. */
 function isLike(text: string, pattern: string): Truth {
   if (/[$`]/.test(text + pattern) || !/^(?:[\w.*?-]|\[\w+\])*$/.test(pattern)) return undefined;
   const expression = pattern.replace(/[.*?]/g, (sign) => ({ '.': '\\.', '*': '.*', '?': '.' })[sign] ?? sign);
   return new RegExp(`^${expression}$`).test(text);
 }
 
-/** A command that a script comes to. */
+/** A command that a script runs. */
 interface CommandRun {
   readonly words: readonly string[];
-  /** Its place, if it is in a file. */
+  /** The position of the command, if it is in a script file. */
   readonly at?: Span;
 }
 
-/** Scripts that call each other in a circle end here. */
+/** The maximum depth of nested script calls. It stops scripts that call each other in a cycle. */
 const deepest = 4;
 
-/** What a command line comes to, in the files that it starts too, as far as they are among the node's files. */
+/**
+ * Returns the commands that a command line runs. It follows calls into script files if copies of them are available.
+ */
 export function commandsRun(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
   const shell = words.findIndex((word) => /^(?:\/(?:usr\/)?bin\/)?(?:ba|da|k|z)?sh$/.test(word));
   const inline = shell >= 0 && /^-\w*c$/.test(words[shell + 1] ?? '') ? words[shell + 2] : undefined;
   if (depth === deepest) return [];
   if (inline !== undefined)
-    // The word after the text is $0.
+    // In `sh -c TEXT`, the word after TEXT is $0, so the arguments start one word later.
     return linesRun(inline, words.slice(shell + 4)).flatMap(({ text }) =>
       commandsRun(text.split(' '), read, depth + 1),
     );

@@ -4,8 +4,8 @@ import { commandsRun } from './commands-run.ts';
 import { foundIn, idiomOf, knownServers, unitOfProcess, wordsOf } from './service-idioms.ts';
 
 /**
- * Guesses which service each check with a script file stands for. A guess never changes a plan: `init` and the report
- * propose it, and the user confirms it in kp2pcm.yaml.
+ * Guesses which service each check with a script file tests. A guess never changes a plan. `kp2pcm init` and the report
+ * suggest it, and the user confirms it in kp2pcm.yaml.
  */
 export function guessScriptServices({ scripts }: NodeConfiguration, read: ReadScript): ScriptService[] {
   return scripts.flatMap((script) => {
@@ -18,7 +18,7 @@ export function guessScriptServices({ scripts }: NodeConfiguration, read: ReadSc
   });
 }
 
-/** The unit that a command asks for, if the command does nothing else. */
+/** Returns the systemd unit that a command checks, if the command does nothing else. */
 export function findAskedUnit(check: Parameters<typeof idiomOf>[0]): string | undefined {
   const idiom = idiomOf(check);
   return idiom?.kind === 'service' ? idiom.unit : undefined;
@@ -29,7 +29,7 @@ function findUnitsInCommands({ argv }: VrrpScript, read: ReadScript): Set<string
   return new Set(commands.flatMap((text) => foundIn(text, (words) => findAskedUnit({ argv: words })) ?? []));
 }
 
-/** Names of resource agents are not names of units. */
+/** Maps server names that are common in script names to the usual names of their systemd units. */
 const usualUnits: ReadonlyMap<string, string> = new Map([
   ['apache', 'apache2'],
   ['nfs', 'nfs-server'],
@@ -39,12 +39,14 @@ const usualUnits: ReadonlyMap<string, string> = new Map([
   ['ganesha', 'nfs-ganesha'],
 ]);
 
-/** Known servers in the name of the file or, if there is none, in the name of the check. */
+/**
+ * Returns the units of the known servers that the script's file name mentions, or else that the check's name mentions.
+ */
 function findUnitsInNames({ name }: VrrpScript, file: string): Set<string> {
   const [servers = []] = [file.replace(/^.*\//, ''), name]
     .map((text) => knownServers.filter((server) => wordsOf(text).includes(wordsOf(server))))
     .filter((found) => found.length > 0);
-  // `nfs-ganesha` also contains `nfs`.
+  // A name such as `nfs-ganesha` also matches `nfs`, so only the longer match is kept.
   const whole = servers.filter((server) => !servers.some((other) => other.startsWith(`${server}-`)));
   return new Set(whole.map((server) => usualUnits.get(server) ?? unitOfProcess(server)));
 }

@@ -2,7 +2,7 @@ import { entryIn } from '../../../grammar/source/grouped.ts';
 import type { VrrpScript } from '../node-configuration.ts';
 import type { TrackedProcess } from '../tracking/tracked-objects.ts';
 
-/** Processes whose unit has another name, and clients that ask for one. */
+/** Maps the names of server processes and client programs to their systemd unit, where the names differ. */
 const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
   ['postmaster', 'postgresql'],
   ['postgres', 'postgresql'],
@@ -16,12 +16,12 @@ const unitsOfProcesses: ReadonlyMap<string, string> = new Map([
   ['redis-cli', 'redis'],
 ]);
 
-/** The guessed unit of a process; the name itself for any other. */
+/** Guesses the systemd unit of a process. An unknown process is assumed to have a unit of the same name. */
 export function unitOfProcess(name: string): string {
   return unitsOfProcesses.get(name) ?? name;
 }
 
-/** Names of one server: of its agent, of its units in distributions, of its process. */
+/** Groups of names for the same server: its resource agent, its systemd units and its process. */
 const alike: readonly (readonly string[])[] = [
   ['apache', 'httpd', 'apache2'],
   ['mysql', 'mysqld', 'mariadb', 'mariadbd'],
@@ -32,37 +32,37 @@ const alike: readonly (readonly string[])[] = [
   ['dhcpd', 'isc-dhcp-server'],
 ];
 
-/** Their processes have no other names than these. */
+/** The servers for which all unit and process names are listed here. */
 export const knownServers = [...alike.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
-/** Its own name and those that a check or a notify script may use. */
+/** Returns all names that a check or notify script may use for the service of a resource agent. */
 export function unitsOfAgent(agent: string): string[] {
   const unit = agent.replace(/^.*:/, '').replace(/\.service$/, '');
   return [...new Set([unit, unitOfProcess(unit), ...(alike.find((names) => names.includes(unit)) ?? [])])];
 }
 
-/** Of a unit; the processes of a template's instance have the name of the template. */
+/** Returns all names of a systemd unit's service. For an instance such as `app@1`, the template name is included. */
 export function namesOf(unit: string): string[] {
   return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }
 
-/** To find a name in a command, in any case: with a space around each word, so that php-fpm is found as a whole. */
+/** Splits a text into lower-case words with a space around each, so that `includes` matches only whole words. */
 export function wordsOf(text: string): string {
   const words = text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return ` ${words.join(' ')} `;
 }
 
-/** What a check's command tests, if it does nothing else. */
+/** A recognised kind of check command, which tests one service or one host and does nothing else. */
 export type Idiom =
-  /** Whether a service runs: by its unit, or by the name of a process, from which the unit is guessed. */
+  /** The command tests that a service runs. `isGuess` is true if the unit was guessed from a process name. */
   | { readonly kind: 'service'; readonly unit: string; readonly isGuess: boolean }
-  /** Whether a host answers. */
+  /** The command tests that a host answers a ping. */
   | { readonly kind: 'ping'; readonly host: string; readonly source?: string };
 
 interface CheckForm {
-  /** An option without which it is another command. */
+  /** An option that the command must have to count as a check, such as -0 for killall. */
   readonly needs?: RegExp;
-  /** Options that do not change its meaning; those with a value have it after a space. */
+  /** The options that do not change the meaning of the check. An option's value is appended after a space. */
   readonly allows: RegExp;
   readonly valued?: RegExp;
   of(operands: readonly string[], options: readonly string[]): Idiom | undefined;
@@ -86,12 +86,12 @@ const ping: CheckForm = {
   },
 };
 
-/** The usual ways to check a service or a neighbour. */
+/** The programs that are commonly used to check a service or a host, each with its accepted options. */
 const checkForms: Readonly<Record<string, CheckForm>> = {
   killall: signalZero,
   pkill: signalZero,
   pidof: { allows: /^-[sxq]+$/, of: processNamed },
-  // Without -x a part of a name is enough, which is never intended.
+  // Without -x, pgrep also matches part of a name. The check is still assumed to mean the whole name.
   pgrep: { allows: /^-[xcl]+$|^--exact$/, of: processNamed },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
@@ -104,9 +104,12 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
   ping6: ping,
 };
 
-/** What a check asks for, with or without directories and `sh -c`; undefined for anything that may do more. */
+/**
+ * Recognises a check of one service or host, also with a full path or inside `sh -c`. Returns undefined for a command
+ * that may do more.
+ */
 export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom | undefined {
-  // At least one process, with any arguments.
+  // A vrrp_track_process counts as a service check only if it requires at least one process and has no maximum.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
       ? processNamed(check.argv.slice(0, 1))
@@ -122,22 +125,22 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
     : undefined;
 }
 
-/** Whether a check is sure not to ask for a unit. Any process may be that of a unit whose name is not known. */
+/** True if a check certainly does not test this unit. An unknown process name could belong to any unit. */
 export function asksForOther(idiom: Idiom | undefined, unit: string): boolean {
   if (idiom?.kind !== 'service') return idiom !== undefined;
   const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
   return isSure && !namesOf(idiom.unit).some((name) => namesOf(unit).includes(name));
 }
 
-/** What a script does to one service, if it does nothing else. */
+/** A command that starts or stops one service. */
 export interface ServiceCall {
   readonly verb: 'start' | 'stop';
   readonly unit: string;
 }
 
 /**
- * Recognises `systemctl start X`, `service X stop` and `/etc/init.d/X start`, with or without directories and `sh -c`. A restart
- * is a start: the service runs afterwards, started after the addresses. Undefined for anything that may do more.
+ * Recognises `systemctl start X`, `service X stop` and `/etc/init.d/X start`, also with a full path or inside `sh -c`.
+ * A restart counts as a start, because the service runs afterwards. Returns undefined for a command that may do more.
  */
 export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined {
   const [program, ...rest] = plainCommand(argv);
@@ -152,13 +155,13 @@ export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined 
 }
 
 /**
- * All services that a command starts and stops, also several at once, or by a signal to their processes. With the options of
- * `systemctl` that do more than one thing.
+ * Returns all services that a command starts or stops. Unlike `serviceCallOf`, it accepts several services at once,
+ * kill commands, containers, and combined actions such as `systemctl enable --now`.
  */
 export function serviceCallsOf(argv: readonly string[]): ServiceCall[] {
   const [program = '', ...rest] = plainCommand(argv);
   const { options, operands } = split(rest, /^(?:-s|--signal)$/);
-  // Signals that end nothing.
+  // Signals such as 0, HUP and USR1 do not stop a service.
   if (options.some((option) => /^-(?:-signal[ =]|s ?)?(?:0|1|10|12|(?:SIG)?(?:HUP|USR\d))$/.test(option)))
     return [];
   if (/^p?kill(?:all)?$/.test(program)) {
@@ -178,7 +181,7 @@ export function serviceCallsOf(argv: readonly string[]): ServiceCall[] {
   });
 }
 
-/** What a command among others in a text names, by the same table as one that stands alone. */
+/** Applies `find` to each command in a shell text, starting at every word, and returns the first result. */
 export function foundIn<T>(text: string, find: (argv: readonly string[]) => T | undefined): T | undefined {
   for (const piece of text.split(/[;|(){}`'"\n]|&&|\s&\s/)) {
     const words = piece.trim().split(/\s+/);
@@ -191,8 +194,8 @@ export function foundIn<T>(text: string, find: (argv: readonly string[]) => T | 
 }
 
 /**
- * The words of a command without the system's directories and without a shell that does nothing but discard their output;
- * `service X start` and `/etc/init.d/X start` as `systemctl start X`. Empty for anything else.
+ * Normalises a command. It removes system directories and a simple `sh -c` wrapper, and rewrites `service X start` and
+ * `/etc/init.d/X start` as `systemctl start X`. Returns an empty list for a command that cannot be normalised.
  */
 function plainCommand(argv: readonly string[]): readonly string[] {
   const [program = '', ...rest] = withoutShell(argv);
@@ -225,13 +228,16 @@ function split(words: readonly string[], valued?: RegExp) {
   return { options, operands };
 }
 
-/** A service, not a mount or a socket; a word that begins with a dash is an option. The cluster must never run Keepalived. */
+/**
+ * Returns the name of a service unit. Other unit types, options and Keepalived itself give undefined, because the
+ * cluster must not run them as services.
+ */
 function unitNamed(text: string): string | undefined {
   const unit = text.replace(/\.service$/, '');
   return /^(?!keepalived$)[\w:@][\w:@-]*$/.test(unit) ? unit : undefined;
 }
 
-/** @param operands recognised only if it is one name: several processes are several services */
+/** Recognises a check of exactly one process name. Several names would mean several services. */
 function processNamed([path = '', ...more]: readonly string[]): Idiom | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
   if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;

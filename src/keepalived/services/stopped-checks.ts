@@ -22,10 +22,10 @@ import {
   wordsOf,
 } from './service-idioms.ts';
 
-/** States without the addresses. */
+/** The VRRP states in which a node does not hold the VIPs. */
 const standing = ['backup', 'fault', 'stop'] as const;
 
-/** The checks of a node that ask for a service which a notify script of the same node stops. */
+/** Finds the checks of a node that test a service which a notify script on the same node stops. */
 export function stoppedChecks(configuration: NodeConfiguration, read: ReadScript): StoppedCheck[] {
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const stops = owners.flatMap((owner) =>
@@ -33,7 +33,7 @@ export function stoppedChecks(configuration: NodeConfiguration, read: ReadScript
   );
   if (stops.length === 0) return [];
   const all = askingFor(configuration, read);
-  // Thousands of instances may stop one service.
+  // Thousands of instances may stop the same service, so the checks are examined only once per service.
   return [...groupedBy(stops, ({ stop }) => stop.unit)].flatMap(([unit, stopping]) => {
     const asking = all.flatMap(({ asksFor, ...check }) => {
       const asks = asksFor(unit);
@@ -43,7 +43,7 @@ export function stoppedChecks(configuration: NodeConfiguration, read: ReadScript
   });
 }
 
-/** What the notify scripts of an instance or a sync group stop, each service once. */
+/** Returns the services that the notify scripts of an instance or sync group stop, without duplicates. */
 function stopsOf({ notifyScripts, name }: VrrpInstance | SyncGroup, read: ReadScript): ServiceStop[] {
   const callsIn = (state: (typeof standing)[number]) =>
     notifyScripts
@@ -60,12 +60,12 @@ function stopsOf({ notifyScripts, name }: VrrpInstance | SyncGroup, read: ReadSc
   return [...new Map([...found].reverse().map((stop) => [stop.unit, stop])).values()];
 }
 
-/** Keepalived tells a script of all events which one it is. */
+/** Returns the command line of a notify script in a state. A generic `notify` script gets the state as an argument. */
 function wordsIn(state: string, name: string, { event, argv }: NotifyScript): readonly string[] {
   return event === 'any' ? [...argv, 'INSTANCE', name, state.toUpperCase(), '100'] : argv;
 }
 
-/** The last that a command does to each service. */
+/** Returns the last start or stop action that a command performs on each service. */
 function lastCalls(words: readonly string[], read: ReadScript) {
   const calls = commandsRun(words, read).flatMap(({ words: command, ...place }) =>
     (foundIn(command.join(' '), someCalls) ?? []).map((call) => ({ ...call, ...place })),
@@ -78,13 +78,13 @@ function someCalls(argv: readonly string[]) {
   return calls.length > 0 ? calls : undefined;
 }
 
-/** Commands of a check that ask for nothing. */
+/** Matches shell commands that only control the flow of a check script and test no service. */
 const plumbing = /^(?:exit|return|sleep|set|true|false|test|done|\[\[?)(?: |$)/;
 
-/** Some server of this node has to answer. */
+/** Matches a request to a server on the local host. */
 const localRequest = /\b(?:curl|wget|nc|ncat|dev\/tcp)\b.*(?:\blocalhost\b|\b127\.0\.|[[ ]::1\b)/;
 
-/** The checks of a node, and whether each asks for a service. */
+/** Returns the checks of a node, each with a function that tells whether the check tests a given service. */
 function askingFor({ scripts, trackProcesses }: NodeConfiguration, read: ReadScript) {
   return [
     ...scripts.map((script) => ({
@@ -111,13 +111,13 @@ function questionOf({ name, argv }: VrrpScript, read: ReadScript): (unit: string
   const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = namesOf(unit);
-    // It then runs again on every node.
+    // A check that starts the service itself keeps it running on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const asks = (command: string) =>
       foundIn(command, (words) => asksForOne({ argv: words }, names) || undefined) ?? false;
     if (commands.some(asks))
       return commands.every((command) => asks(command) || plumbing.test(command)) ? 'only' : 'also';
-    // A command that asks for something else may have the name of the service all the same.
+    // An unrecognised command that mentions the service or connects to the local host may test the service.
     return !idiomOf({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
   };
 }

@@ -6,7 +6,7 @@ import { parseExports, parseFstab } from './storage-files.ts';
 
 export const nfsServerUnits: readonly string[] = unitsOfAgent('nfsserver');
 
-/** What the notify scripts of a node do with disks and NFS, and what its /etc/fstab and /etc/exports say. */
+/** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
 export function readStorage({ instances, syncGroups }: NodeConfiguration, read: ReadScript): NodeStorage {
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
     notifyScripts.map((script) => [script, findCommands(script, name, read)] as const),
@@ -18,11 +18,11 @@ export function readStorage({ instances, syncGroups }: NodeConfiguration, read: 
   };
 }
 
-/** `commandsRun` leaves these commands out, although they can change something. */
+/** Matches ssh commands and redirected output. `commandsRun` leaves these out, although they can change something. */
 const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
-/** The commands that a notify script runs in any state. */
+/** Returns the storage commands that a notify script runs, in all VRRP states together. */
 function findCommands({ event, argv }: NotifyScript, owner: string, read: ReadScript): StorageCommand[] {
   const texts = [argv.join(' ')];
   const readAndKeep: ReadScript = (path) => {
@@ -40,7 +40,7 @@ function findCommands({ event, argv }: NotifyScript, owner: string, read: ReadSc
   return texts.some((text) => hiddenEffects.test(text)) ? [...commands, { kind: 'other' }] : commands;
 }
 
-/** Commands that change nothing. */
+/** Matches commands that do not change the system. */
 const passive = /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
 
 function classify(command: readonly string[]): StorageCommand[] {
@@ -66,7 +66,7 @@ function classify(command: readonly string[]): StorageCommand[] {
   ];
 }
 
-/** Separates options with a value from operands. Other options are dropped. */
+/** Splits arguments into operands and options that have a value. Options without a value are dropped. */
 function splitOptions(words: readonly string[], valued: RegExp) {
   const values = new Map<string, string>();
   const operands: string[] = [];
@@ -89,7 +89,7 @@ function parseMount(words: readonly string[]): StorageCommand {
   const [first, second, ...more] = [...tags.filter((tag) => tag !== false), ...operands];
   const isNewMount = !/(?:^|[\s,])(?:-[BRM]|(?:--)?(?:r?bind|move|remount))(?:$|[\s,])/.test(words.join(' '));
   if (first === undefined || more.length > 0 || !isNewMount) return { kind: 'other' };
-  // A single operand is looked up in /etc/fstab.
+  // With a single operand, mount takes the other one from /etc/fstab, so the operand may be a device or a directory.
   const isDevice = second !== undefined || /^(?:\/dev\/|[A-Z]+=)/.test(first);
   return {
     kind: 'mount',

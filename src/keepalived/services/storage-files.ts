@@ -1,6 +1,6 @@
 import type { ExportEntry, MountEntry } from '../node-configuration.ts';
 
-/** The words of each line, without comments and with continued lines joined. A word may be in double quotes. */
+/** Splits a file into lines of words. It removes comments and double quotes, and joins continued lines. */
 function splitLines(text: string): string[][] {
   return text
     .replace(/\\\r?\n/g, ' ')
@@ -9,25 +9,25 @@ function splitLines(text: string): string[][] {
     .map((words) => words.map((word) => decodeOctal(word.replaceAll('"', ''))));
 }
 
-/** Both files write a space as \040. */
+/** Decodes octal escapes. For example, /etc/fstab and /etc/exports write a space as \040. */
 function decodeOctal(word: string): string {
   return word.replace(/\\([0-7]{3})/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 8)),
   );
 }
 
-/** The entries of a file in the format of fstab(5). */
+/** Parses a file in the format of fstab(5). */
 export function parseFstab(text: string): MountEntry[] {
   return splitLines(text).flatMap(([device, directory, type, options]) =>
     device === undefined || directory === undefined ? [] : [{ device, directory, type, options }],
   );
 }
 
-/** The entries of a file in the format of exports(5), one for each directory and client. */
+/** Parses a file in the format of exports(5) into one entry for each directory and client. */
 export function parseExports(text: string): ExportEntry[] {
   return splitLines(text).flatMap(([directory, ...words]) => {
     if (!directory?.startsWith('/')) return [];
-    // `-OPTIONS` before the clients are defaults for them.
+    // A word of the form `-OPTIONS` before the clients sets the default options for all of them.
     const defaults = words[0]?.startsWith('-') ? (words.shift() ?? '').slice(1) : '';
     return (words.length > 0 ? words : ['*']).map((word) => {
       const [clients, own] = word.split(/[()]/);

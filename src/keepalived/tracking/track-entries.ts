@@ -16,25 +16,25 @@ import type { Definitions } from './tracked-objects.ts';
 /** An entry of a track_* block. */
 export interface TrackEntry {
   readonly name: string;
-  /** 0 is a hard condition: a failure means FAULT. */
+  /** The change of priority. With weight 0, a failure puts the instance into FAULT instead. */
   readonly weight: number;
   readonly reverse: boolean;
-  /** A BFD session that Keepalived never opens: it is always down. */
+  /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: true;
   readonly from: BoundDirective;
 }
-/** What an instance or a sync group tracks. */
+/** The scripts, interfaces, files, processes and BFD sessions that an instance or sync group tracks. */
 export type TrackLists = ReturnType<typeof readTrackLists>;
 
-/** The weight that an entry without its own takes, or undefined when nothing of that name is known yet. */
+/** Returns the default weight for a track entry, or undefined if the entry cannot be used. */
 export type DefaultWeight = (name: string, entry: BoundDirective) => Weight | undefined;
 
 type Weight = Pick<TrackEntry, 'weight' | 'reverse'>;
 
-/** Keywords whose entries an unknown word after the weight drops; for the others it is only reported. */
+/** In these lists, an unknown word after the weight drops the entry. In the other lists, the entry is kept. */
 const strictKeywords: readonly TrackKeyword[] = ['track_file', 'track_bfd'];
 
-/** The entries of all track blocks, with what is defined so far. */
+/** Reads all track lists of a block, and resolves their names against the objects that are defined so far. */
 export function readTrackLists(
   block: BlockContent,
   definitions: Definitions,
@@ -57,8 +57,8 @@ export function readTrackLists(
 }
 
 /**
- * Reads the entries of a track block: NAME [weight N [reverse|noreverse]], one a line. Of one name the first is used; up to
- * 1.4 all are (run with 1.4.5).
+ * Reads the entries of a track list. Each line has the form NAME [weight N [reverse|noreverse]]. If a name is repeated,
+ * Keepalived uses the first entry. Releases up to 1.4 use all of them (tested with 1.4.5).
  */
 function readTrackEntries(
   block: BlockContent,
@@ -85,7 +85,10 @@ function readTrackEntries(
   return entries;
 }
 
-/** `NAME 5` and `NAME weight=5` have a weight, `NAME NAME` is two entries. */
+/**
+ * Suggests a fix for a malformed track entry. `NAME 5` and `NAME weight=5` become `NAME weight 5`, and several names
+ * are put on separate lines.
+ */
 function trackedApart({ directive }: BoundDirective): { at: Span; text: string } | undefined {
   const found = stretch(directive, 0, directive.words.length - 1);
   if (!found) return undefined;
@@ -99,7 +102,7 @@ function trackedApart({ directive }: BoundDirective): { at: Span; text: string }
   return areNames ? { at, text: names.join(`\n${indentOf(at)}`) } : undefined;
 }
 
-/** Definitions are looked up while the file is read: only those before the entry are found. */
+/** Returns a function that looks up the definition of a tracked name. Only earlier definitions are found. */
 function defined(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
@@ -166,14 +169,17 @@ function readNumber(
     return fallback;
   }
   if ('problem' in reading) report('not a number from', `Keepalived logs it and uses ${given}.`);
-  // A value just outside passes Keepalived's check and is then taken as the nearest inside; before 2.0 as it is.
+  // Keepalived accepts a weight just outside the range, and clamps it. Releases before 2.0 use it unchanged.
   const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
   if (used !== given) report('outside', `Keepalived logs it and uses ${used}.`);
   return used;
 }
 
-/** True where the entry stays. Up to 2.0.17 scripts and interfaces are tracked, whatever follows the name (run with 1.3.9). */
+/**
+ * Reports an unexpected word in a track entry, and returns true if Keepalived keeps the entry. Up to 2.0.17, it keeps
+ * scripts and interfaces regardless of what follows the name (tested with 1.3.9).
+ */
 function reportWord(entry: BoundDirective, word: Word, keyword: TrackKeyword, log: ReadingLog): boolean {
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
   const keeps = isLenient && !isAtLeast(log.release, '2.0.18');

@@ -18,12 +18,12 @@ import {
 } from '../words/reading-log.ts';
 import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 
-/** A track_file block: an integer in a file, which is added to the priority. */
+/** A track_file block, which names a file whose integer content changes the priority. */
 export type TrackedFile = NonNullable<ReturnType<typeof readTrackFile>>;
 /** A vrrp_track_process block. */
 export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
 
-/** Undefined where Keepalived removes the block: it names no file. */
+/** Reads a track_file block. Returns undefined if the block names no file, so that Keepalived removes it. */
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const lines = childrenNamed(block, 'file').filter(({ directive }) => directive.words.length > 1);
@@ -33,20 +33,20 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
     name,
     directive: block,
     path,
-    // Of the weight, 0 means: any other value than 0 is FAULT; else the value is multiplied with it.
+    // The weight multiplies the number in the file. With weight 0, any number other than 0 means FAULT.
     ...readDefinitionWeight(block, 'track_file', log),
     initial: readInitial(block, log),
   };
 }
 
-/** What Keepalived writes at its start. The last init_file is used; of several numbers on it the last. */
+/** Reads init_file, the value that Keepalived writes to the file at startup. The last line and last number win. */
 function readInitial(block: BoundDirective, log: ReadingLog) {
   const lines = childrenNamed(block, 'init_file');
   const line = lines.pop();
   if (!line) return undefined;
   for (const earlier of lines) log.ignore(earlier, 'A later init_file is used.');
   let value = 0;
-  /** Else only where there is no file. */
+  /** Without `overwrite`, Keepalived writes the value only if the file does not exist. */
   let overwrite = false;
   for (const text of argumentsOf(line)) {
     if (/^\s*[-\d]/.test(text)) {
@@ -61,23 +61,23 @@ function readInitial(block: BoundDirective, log: ReadingLog) {
   return { value, overwrite };
 }
 
-/** Undefined where Keepalived removes the block: it names no process. */
+/** Reads a vrrp_track_process block. Returns undefined if it names no process, so that Keepalived removes it. */
 function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const argv = log.first(block, 'process', (line) => ({ value: argumentsOf(line) }));
   if (!argv) return remove(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const standard = argv.length > 1 ? 'exact' : undefined;
-  /** How the arguments are compared; undefined: they are not. */
+  /** How the arguments of the process are compared. If it is undefined, they are not compared. */
   const argumentMatch = log.last<Match | undefined>(block, 'param_match', standard, readMatch).value;
-  // `delay` sets both.
+  // The keyword `delay` sets both terminate_delay and fork_delay.
   const delay = (keyword: string) => log.last(block, ['delay', keyword], 0, readSecondsMs).value;
   return {
     name,
     directive: block,
-    /** A path or a name, and the arguments that it must have. */
+    /** The path or name of the process, followed by the arguments that it must have. */
     argv,
     argumentMatch,
-    /** The command line is looked at, not the first 15 characters of the name. */
+    /** True if the full command line is compared, instead of the first 15 characters of the process name. */
     fullCommand:
       argv.length > 1 || argumentMatch !== undefined || log.flag(block, 'full_command') !== undefined,
     ...readQuorum(block, log),
@@ -97,7 +97,7 @@ function readMatch(line: BoundDirective): Reading<Match> {
     : { problem: 'neither initial nor partial' };
 }
 
-/** How many must run, and how many may. Each line must agree with what the earlier ones have made of the other limit. */
+/** Reads the minimum and maximum number of processes. A line that contradicts the other limit so far is refused. */
 function readQuorum(block: BoundDirective, log: ReadingLog) {
   let quorum = 1;
   let quorumMax: number | undefined;
@@ -134,8 +134,11 @@ function remove(block: BoundDirective, what: string, reason: string, log: Readin
 }
 
 /**
- * How the weight lines of a definition are read: the largest weight, and that without a line; whether a line is used only
- * as long as the weight is still that, else the last one is; whether `reverse` is used with an invalid number.
+ * The rules for the weight lines of each kind of definition. Each tuple contains:
+ * - the largest weight
+ * - the default weight
+ * - true if the first non-default weight wins, and false if the last line wins
+ * - true if `reverse` applies even when the number is invalid
  */
 const weightRules = {
   track_file: [254, 1, true, true],
@@ -143,7 +146,7 @@ const weightRules = {
   bfd_instance: [253, 0, false, true],
 } as const;
 
-/** Reads `weight N [reverse]`. */
+/** Reads the `weight N [reverse]` lines in the definition of a tracked object. */
 function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
@@ -185,8 +188,8 @@ export type BfdSession = NonNullable<ReturnType<typeof readSession>>;
 const maxNameLength = 31;
 
 /**
- * Reads a bfd_instance block. The VRRP process looks at its name and weight alone, the BFD process at the session: the one
- * may have a use for the block without the other. Undefined where neither has.
+ * Reads a bfd_instance block, or returns undefined if Keepalived skips it. The VRRP process reads only the name and
+ * weight, and the BFD process reads the session. An instance can therefore track a session that is never opened.
  */
 function readBfdInstance(
   block: BoundDirective,
@@ -202,11 +205,11 @@ function readBfdInstance(
   return {
     name,
     directive: block,
-    // What a track_bfd entry without a weight of its own has.
+    // This weight is the default for track_bfd entries that do not specify their own.
     ...readDefinitionWeight(block, 'bfd_instance', log),
-    /** Which processes are notified of the session. */
+    /** The Keepalived processes that are notified when the state of the session changes. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
-    /** Undefined where the BFD process has no use for the block: then the session is never up. */
+    /** The settings of the session. They are undefined if the BFD process refuses them, so the session is never up. */
     session: readSession(
       block,
       earlier.flatMap(({ session }) => session ?? []),
@@ -245,7 +248,7 @@ function readSession(block: BoundDirective, earlier: readonly Ends[], log: Readi
   if (earlier.some((ends) => key(ends) === key({ neighbor, source })))
     return disable(block, 'another session has its addresses', log);
   const ttl = log.last(block, ['ttl', 'hoplimit'], neighbor.family === 'ipv4' ? 255 : 64, readNumber).value;
-  // More hops than the packet lives for are as many as it lives for; -1 is 255 to Keepalived (measured with 2.2.7).
+  // Keepalived limits max_hops to the TTL, and treats -1 as 255 (measured with 2.2.7).
   const maxHops = log.last(block, 'max_hops', 0, readNumber).value;
   return {
     neighbor,
@@ -267,22 +270,28 @@ function readNumber(line: BoundDirective): Reading<number> {
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
 
-/** With up to three places. */
+/** Reads a number of milliseconds with up to three decimal places. */
 function readMilliseconds(line: BoundDirective): Reading<number> {
   const [low, high] = allowed(line);
   const value = readStrictDecimal(argumentOf(line), 3, low, high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
 
-/** What instances and groups may track by name. Filled in the order of the text: what is tracked must be defined before. */
+/**
+ * Collects the objects that instances and sync groups can track by name. It is filled in file order, because an object
+ * must be defined before it is tracked.
+ */
 export class Definitions {
   readonly scripts = new Map<string, VrrpScript>();
   readonly trackFiles = new Map<string, TrackedFile>();
   readonly trackProcesses = new Map<string, TrackedProcess>();
   readonly bfdInstances: BfdInstance[] = [];
-  /** Of a bfd_instance that informs only the checker the VRRP process knows nothing. */
+  /** The BFD sessions that VRRP instances can track. Sessions that notify only the checker process are left out. */
   readonly vrrpBfds = new Map<string, BfdInstance>();
-  /** Names whose block has a keyword that this release calls otherwise: its message is about their entries too. */
+  /**
+   * The names of objects whose keyword is called differently in this release. The warning about that keyword is enough,
+   * so their track entries get no warning of their own.
+   */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;
   private readonly log: ReadingLog;
@@ -297,7 +306,7 @@ export class Definitions {
     this.log = log;
   }
 
-  /** Reads a block of the root; one of another kind is left alone. */
+  /** Reads a top-level block if it defines an object that can be tracked, and skips any other block. */
   read(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
@@ -315,7 +324,9 @@ export class Definitions {
   }
 }
 
-/** Two of one name are both kept, but every look-up finds the first. */
+/**
+ * Adds a definition to the map. A second definition with the same name is reported, because Keepalived uses the first.
+ */
 function add<T extends { readonly name: string; readonly directive: BoundDirective }>(
   known: Map<string, T>,
   found: T | undefined,

@@ -23,20 +23,20 @@ import {
 const operators = /^(?:\|\|?|&&?|;|(?:\d|&)?>>?(?:&\d|.*)|<[^<>]*|2>&1)$/;
 const builtins = /^(?:\[\[|if|while|for|cd|source|exit|export|set|ulimit|case)$/;
 const shells = /^(?:\/\S*\/)?(?:ba|da|k|z)?sh$/;
-/** `take>` and `web>/dev/null`, not `NR>1`. */
+/** Matches a redirection that is attached to a word, as in `web>/dev/null`. It does not match awk's `NR>1`. */
 const gluedRedirection = /^[\w./:-]*[\w./]>>?(?:&\d|\/[\w./-]*)?$/;
 
-/** What only a shell understands in a command; undefined if there is nothing of the kind. */
+/** Returns the first part of a command that needs a shell, or undefined if there is none. */
 export function shellPart(argv: readonly string[]): string | undefined {
   const [command = '', ...others] = argv;
   if (builtins.test(command)) return command;
-  // `bash -c '</dev/tcp/…'`: the shell is there.
+  // The argument of `sh -c` really is passed to a shell, so it may contain shell syntax.
   const isForShell = (index: number) => shells.test(command) && /^-\w*c$/.test(others[index - 1] ?? '');
   const rest = others.filter((_, index) => !isForShell(index));
   const separator = rest.find((word) => operators.test(word) || gluedRedirection.test(word));
   if (separator !== undefined) return separator;
   if (argv.length > 1 && argv.some((word) => /.;$/.test(word))) return ';';
-  // `sh -c '…'`, `awk '…'`: the text is meant for the program.
+  // A quoted argument with spaces, as in `awk '…'`, is code for that program and may contain `$`.
   const isProgramText = (word: string) => /\s/.test(word) && command !== word;
   return argv.find((word) => /\$\(|`.+`|\$\{?\w/.test(word) && !isProgramText(word));
 }
@@ -44,10 +44,10 @@ export function shellPart(argv: readonly string[]): string | undefined {
 const blank = /[ \t\n\v\f\r]/;
 
 /**
- * Splits a script string into words as Keepalived does: whitespace separates, double and single quotes group, a backslash
- * escapes. No shell is involved: pipes, `$VAR` and globs are plain text. Keepalived up to 2.3.1 applies the escapes twice,
- * once for the line and once for the command. Undefined where Keepalived cannot use the string: a quote is not closed, or
- * a backslash ends it.
+ * Splits a script command into words as Keepalived does. Whitespace separates words, both kinds of quotes group them,
+ * and a backslash escapes a character. No shell is involved, so pipes, `$VAR` and globs are plain text.
+ * Up to 2.3.1, Keepalived applies the escapes twice: once for the line and once for the command. Returns undefined if a
+ * quote is not closed or the text ends in a backslash.
  */
 export function splitScriptWords(text: string): string[] | undefined {
   const words: string[] = [];
@@ -73,7 +73,7 @@ export function splitScriptWords(text: string): string[] | undefined {
   }
   if (quote !== '') return undefined;
   if (word !== undefined) words.push(word);
-  // A word ends at a NUL, which only an escape can put there.
+  // An escape can produce a NUL character, which ends the word as it does in C.
   return words.map((whole) => whole.split('\0', 1)[0] ?? '');
 }
 
@@ -94,7 +94,7 @@ function unescapeAt(text: string, index: number): { text: string; length: number
   if (simple !== undefined) return { text: simple, length: 2 };
   const octal = /^[0-7]{1,3}/.exec(text.slice(index + 1, index + 4));
   if (octal) return { text: codeText(octal[0], 8), length: 1 + octal[0].length };
-  // As many digits as follow; the last two are used.
+  // Keepalived consumes all hexadecimal digits after \x, but uses only the last two.
   const hexadecimal = next === 'x' ? /^[0-9a-fA-F]+/.exec(text.slice(index + 2)) : null;
   if (hexadecimal) return { text: codeText(hexadecimal[0].slice(-2), 16), length: 2 + hexadecimal[0].length };
   if (next === 'c' && index + 2 < text.length) {
@@ -108,13 +108,13 @@ function codeText(digits: string, base: number): string {
 }
 
 interface ScriptCall {
-  /** The command and its arguments, as execve gets them. Empty when Keepalived cannot use the string. */
+  /** The program and its arguments, as passed to execve. The list is empty if Keepalived cannot parse the command. */
   readonly argv: readonly string[];
-  /** Words of the line after the command line: user and group for the notify family, dropped for `script`. */
+  /** The words after the command. They are the user and group of a notify script, and are dropped for `script`. */
   readonly rest: readonly string[];
 }
 
-/** Reads the script of a directive's whole line, keyword included. */
+/** Parses the command of a script directive. `line` is the whole line, including the keyword. */
 export function readScriptCall(line: string, release: Release): ScriptCall {
   if (!isAtLeast(release, '2.0.6')) return callBeforeEscapes(line, release);
   const isCured = isAtLeast(release, '2.3.2');
@@ -122,7 +122,7 @@ export function readScriptCall(line: string, release: Release): ScriptCall {
   return { argv: splitScriptWords(command) ?? [], rest };
 }
 
-/** From 2.3.2 on the line is cut at the same places, and its escapes are left to the second split. */
+/** Splits a line into words without applying escapes. Since 2.3.2, Keepalived applies them only to the command. */
 function splitLine(line: string): string[] | undefined {
   const words: string[] = [];
   let rest = line.trim();
@@ -136,12 +136,13 @@ function splitLine(line: string): string[] | undefined {
   return words;
 }
 
-/** What means the same to a shell as to anything that splits at whitespace. */
+/** Matches a command without shell syntax, which can simply be split at whitespace. */
 const plainCommand = /^[\w./:@%+,=\- \t]*$/;
 
 /**
- * Up to 2.0.5 the words of the line are those of any other, the first is the command line, and only whitespace splits it. Up to
- * 1.4 a shell reads it (run with 1.2.19, 1.2.24 and 1.3.9: redirections, variables and quotes work; 1.4 was not run).
+ * Parses a script directive as releases up to 2.0.5 do, which split the command only at whitespace. Releases up to 1.4
+ * run the command through a shell, so redirections, variables and quotes work (tested with 1.2.19, 1.2.24 and 1.3.9,
+ * but not with 1.4).
  */
 function callBeforeEscapes(line: string, release: Release): ScriptCall {
   const words = line.match(/"[^"]*"|[^\s"]+/g) ?? [];
@@ -150,29 +151,33 @@ function callBeforeEscapes(line: string, release: Release): ScriptCall {
   return { argv: isRunByShell ? ['/bin/sh', '-c', command] : command.split(/\s+/).filter(Boolean), rest };
 }
 
-/** Words of a shell that are no file on any distribution; some have a /usr/bin/cd. */
+/**
+ * Shell keywords and builtins that exist as a program on no distribution. `cd` is left out because /usr/bin/cd can
+ * exist.
+ */
 const shellWords = new Set(['[[', 'if', 'while', 'for', 'case', 'source', 'exit', 'export', 'set']);
 
-/** What a shell would replace or end, a home directory, and a variable that is set for the command. */
+/** Matches shell syntax in the first word of a command: `~`, an assignment, a substitution or a final operator. */
 const shellSigns = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
 
 /**
- * Whether the first word of a command can be no program, since only a shell would make something of it. From 2.0 on the
- * daemon looks the file up at its start, logs `cannot be accessed` or `Cannot find script`, and disables the script (2.2.7).
- * Before, a shell runs such a command.
+ * True if Keepalived cannot find the program, because the first word of the command is shell syntax. Since 2.0,
+ * Keepalived then logs `cannot be accessed` or `Cannot find script` and disables the script (tested with 2.2.7).
+ * Earlier releases run the command through a shell.
  */
 export function isNoProgram(command: string, release: Release): boolean {
   return isAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
 }
 
-/** A typographic quote at the start, or a no-break or invisible character, as text copied from a web page has them. */
+/**
+ * Matches characters that come from copying a web page: a leading typographic quote, or an unusual or invisible space.
+ */
 const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
- * Whether Keepalived disables a check because its program cannot exist. A cause that no other message of today's failover
- * names is reported here.
- *
- * @param summary says which check is lost
+ * Returns true if Keepalived disables a check because its program cannot exist. If the cause is a typographic quote or
+ * a hidden character, the function also reports it. Shell syntax is reported elsewhere.
+ * @param summary - The first line of the warning, which names the disabled check.
  */
 export function reportDisabledCheck(
   line: BoundDirective,
@@ -190,7 +195,7 @@ export function reportDisabledCheck(
   return true;
 }
 
-/** `</path` runs nothing: /bin/sh opens the file. The path must follow in the same word. */
+/** Returns the path of a `</path` command, which runs no program and only tests that the file can be opened. */
 export function openedPath(command: string): string | undefined {
   return /^<[ \t]*(\/.*)$/s.exec(command)?.[1];
 }
@@ -200,10 +205,10 @@ export interface ScriptUser {
   readonly group?: string;
 }
 
-/** A check that Keepalived runs again and again. */
+/** A vrrp_script, which is a check command that Keepalived runs periodically. */
 export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 
-/** Reads a vrrp_script block. Undefined when Keepalived removes it: it has no usable command. */
+/** Reads a vrrp_script block. Returns undefined if it has no usable command, so that Keepalived removes it. */
 export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
   const name = argumentOf(block);
   const argv = readCommands(block, name, log);
@@ -227,7 +232,7 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   if (isDisabled)
     log.ignore(block, 'Keepalived finds no program of this name, and disables the script: it has no effect.');
   const initFail = log.flag(block, 'init_fail');
-  // From 2.0 on the entry that tracks the script resets it (measured with 2.0.20 to 2.4.3).
+  // Since 2.0, init_fail has no effect, because the track_script entry resets it (measured with 2.0.20 to 2.4.3).
   if (initFail && !isAtLeast(log.release, '2.0.0')) {
     log.say(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -247,30 +252,33 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
   return {
     name,
     directive: block,
-    /** What execve gets; for `</path` the test that the file can be opened. */
+    /** The program and its arguments. A `</path` command becomes a test that the file can be opened. */
     argv,
-    /** It cannot be run: Keepalived keeps the block and ignores what tracks it. */
+    /** True if the program cannot exist. Keepalived keeps the block, but ignores the entries that track it. */
     isDisabled,
     intervalMs,
     timeoutMs: timeoutMs || intervalMs,
     rise: log.last(block, 'rise', 1, readCount).value,
     fall: log.last(block, 'fall', 1, readCount).value,
     weight: log.last(block, 'weight', 0, (line) => readDefinedWeight(line, log)).value,
-    // Once set, it stays, whatever a later weight line says.
+    // Once a weight line has `reverse`, later weight lines do not turn it off.
     reverse:
       isAtLeast(log.release, '2.0.18') &&
       childrenNamed(block, 'weight').some((line) => argumentOf(line, 1) === 'reverse'),
-    /** Its own user, else script_user; undefined: keepalived_script if that account exists, else root. */
+    /**
+     * The user from the block or from script_user. If it is undefined, Keepalived uses keepalived_script if that
+     * account exists, and root otherwise.
+     */
     user: log.last(block, 'user', inherited, readUser).value,
   };
 }
 
 const readCount = (bound: BoundDirective) => readLenientWhole(bound, 1);
 
-/** Directories that are links to those of the same name in /usr, on nearly every host of today. */
+/** Matches the directories that are symbolic links into /usr on nearly all current distributions. */
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
 
-/** `USER [GROUP]`; releases after 2.4.3 also take `USER :GROUP`. */
+/** Reads `USER [GROUP]`. Releases after 2.4.3 also accept `USER :GROUP`. */
 export function readUser(bound: BoundDirective): Reading<ScriptUser> {
   const [user, word] = argumentsOf(bound);
   if (user === undefined) return { problem: 'it names no user' };
@@ -278,7 +286,7 @@ export function readUser(bound: BoundDirective): Reading<ScriptUser> {
   return { value: group === undefined ? { user } : { user, group } };
 }
 
-/** Keepalived uses the last line that it can split. */
+/** Returns the command of a vrrp_script. Keepalived uses the last script line that it can parse. */
 function readCommands(block: BoundDirective, name: string, log: ReadingLog): readonly string[] | undefined {
   let used: { readonly argv: readonly string[]; readonly line: BoundDirective } | undefined;
   for (const line of childrenNamed(block, 'script')) {
@@ -289,7 +297,7 @@ function readCommands(block: BoundDirective, name: string, log: ReadingLog): rea
   return used?.argv;
 }
 
-/** Says of a command line without quotes that the words after its first one are none of it. */
+/** Warns that a command is not quoted, so that only its first word is the command, and suggests the quoted form. */
 export function reportUnquoted(
   line: BoundDirective,
   { argv, rest }: ScriptCall,
@@ -300,7 +308,7 @@ export function reportUnquoted(
   const [, , surplus] = words;
   const found = stretch(line.directive, 1, words.length - 1);
   const command = [...argv, ...rest];
-  // Up to 1.4 a shell runs every command.
+  // Releases up to 1.4 run every command through a shell, so the suggestion needs no `sh -c` for them.
   const needsShell = isAtLeast(log.release, '2.0.0') && shellPart(command) !== undefined;
   const arePlain = command.every((word) => !/["'\\]/.test(word) && !(needsShell && /\s/.test(word)));
   const whole = command.map((word) => (/^\S+$/.test(word) ? word : `'${word}'`)).join(' ');
@@ -317,14 +325,14 @@ export function reportUnquoted(
   });
 }
 
-/** The command of a check, of which Keepalived drops all but the first word where it is not quoted. */
+/** Reads the command of a check. It warns if Keepalived drops the arguments because the command is not quoted. */
 export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
   const call = readScriptCall(line.directive.text, log.release);
   const { argv, rest } = call;
-  // The message reaches the report, which must not show a password that the plan does not need.
+  // The warning appears in the report, so it must not quote dropped arguments that contain a password.
   const dropped = hasCommandPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // A check that is disabled does not run at all, which another message says.
+  // If the check is disabled, another warning already describes its effect on failover.
   const after =
     copiedSigns.test(argv[0] ?? '') && isAtLeast(log.release, '2.0.0') ? undefined : sameAfterMigration;
   if (rest.length > 0)
@@ -336,16 +344,16 @@ function readCommand(line: BoundDirective, name: string, log: ReadingLog): reado
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
   const opened = openedPath(command);
-  // A port is a file to bash alone: whether the check can succeed depends on what /bin/sh is, here as there.
+  // Only bash can open /dev/tcp and /dev/udp. The translated check also uses /bin/sh, so it behaves as in Keepalived.
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(opened ?? '')) return ['/bin/sh', '-c', `<${opened}`];
   if (opened !== undefined) return ['test', '-r', opened];
-  // Any other redirection is the name of a program that does not exist.
+  // Keepalived treats any other redirection as the name of a program, which does not exist.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 
 const noInterval: Reading<number> = { problem: 'not greater than 0', instead: 1000, shown: '1 s' };
 
-/** Whole seconds up to 2.3.1: Keepalived uses the digits before the point, and 1 for 0. */
+/** Reads an interval in whole seconds, as releases up to 2.3.1 do. They ignore decimals, and replace 0 with 1. */
 function readWholeInterval(bound: BoundDirective): Reading<number> {
   const reading = readLenientWhole(bound);
   const milliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
@@ -355,15 +363,15 @@ function readWholeInterval(bound: BoundDirective): Reading<number> {
   return { problem: 'not a whole number of seconds', instead, shown: `${instead / 1000} s` };
 }
 
-/** From 2.3.2 on a decimal number of seconds, in steps of a millisecond. */
+/** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
 function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
   const reading = readSecondsWordMs(argumentOf(bound), 0, 4_294_000, release, 3);
-  // 0 becomes 1, as it always did.
+  // Keepalived replaces 0 with 1 second, as in earlier releases.
   if ('value' in reading) return reading.value === 0 ? noInterval : reading;
   return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
 }
 
-/** An out-of-range weight is reported and used anyway. */
+/** Reads the weight of a vrrp_script. Keepalived logs a weight that is out of range, but still uses it. */
 function readDefinedWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
   const text = argumentOf(bound);
   const reading = readLeadingWhole(text, -2_147_483_648, 2_147_483_647);

@@ -21,7 +21,7 @@ import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
 import { serverHeadProblem } from './ip-address.ts';
 
-/** A block that Keepalived is reading. */
+/** A block that Keepalived has entered and not yet left. */
 interface OpenBlock {
   readonly table: DirectiveTable;
   readonly body: Body;
@@ -29,17 +29,17 @@ interface OpenBlock {
   readonly path: string;
   readonly keywords: readonly string[];
   readonly children: BoundDirective[];
-  /** The author's block that opened it; absent at the root. */
+  /** The block of the syntax tree that opened this block. It is absent at the top level. */
   block?: Block;
-  /** Its `{` has not come yet. */
+  /** True if the block's keyword has been read, but its `{` has not. */
   awaitsBrace: boolean;
-  /** A block of another process, out of which the VRRP process has counted its way: what is its own is at the root to it. */
+  /** True if the VRRP process, which only counts the braces of this block, is already back at the top level. */
   leftByVrrp?: boolean;
-  /** Keepalived skips the block as a whole, for this reason. */
+  /** The reason why Keepalived skips the whole block, if it does. */
   readonly skipped?: string;
-  /** The } of this skipped block ends the block around it too. */
+  /** True if the } of this skipped block also closes the surrounding block. */
   readonly endsParent?: boolean;
-  /** Keepalived has met a word it does not know and read its `{` as its own. */
+  /** The first directive whose block Keepalived did not open, so that its content became part of this block. */
   spilled?: Directive;
 }
 
@@ -51,12 +51,12 @@ function isOfAnotherProcess({ keywords }: OpenBlock): boolean {
   return !isOfVrrp(keywords[0] ?? '');
 }
 
-/** Root blocks that the VRRP process reads; it skips all others by counting braces. */
+/** True if the VRRP process reads the top-level block with this keyword. It skips other blocks by counting braces. */
 function isOfVrrp(keyword: string): boolean {
   return /^(?:vrrp_|static_|track_|garp_group$|linkbeat_interfaces$|interface_up_down_delays$)/.test(keyword);
 }
 
-// The messages about Keepalived's nesting.
+// The following functions build the messages about blocks and keywords.
 
 function badHead(directive: Directive, keyword: string, summary: string): Diagnostic {
   const names = directive.words.slice(1).filter(({ value }) => value !== '{');
@@ -76,7 +76,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
   });
 }
 
-/** Keepalived skips the block of a server whose address it cannot read. */
+/** Builds the warning that Keepalived skips a server's block because its address is invalid. */
 function skippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
   return report(keepalivedFindings.serverSkipped, {
     summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
@@ -86,7 +86,7 @@ function skippedServer(directive: Directive, keyword: string, problem: string): 
   });
 }
 
-/** Lines in a server without an address and without a brace, where no server before it could take them. */
+/** Builds the error for lines in the first server block if that block has neither a valid address nor a brace. */
 function linesOfNoServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
     summary: `this line belongs to no ${keyword}`,
@@ -116,7 +116,7 @@ function secondGroup(directive: Directive, earlier: Directive, path: string): Di
   });
 }
 
-/** @param taker - The block before it that gets the lines, where Keepalived meant to skip the block. */
+/** @param taker - The earlier block that receives the lines, if Keepalived tried to skip this block. */
 function missingBrace(
   directive: Directive,
   { keywords, path }: OpenBlock,
@@ -133,7 +133,7 @@ function missingBrace(
   });
 }
 
-/** What Keepalived does with a line that lacks a word. */
+/** Returns the sentence that describes what Keepalived does if a keyword has no value. */
 export function fateWithoutWord(release: Release): string {
   return isAtLeast(release, '1.3.0')
     ? 'The keyword has no value: Keepalived exits at this line.'
@@ -155,7 +155,7 @@ export function missingWord(
   });
 }
 
-/** An entry is an interface, whatever it looks like, and Keepalived runs with no interface that does not exist. */
+/** Builds the error for a { inside track_interface. Keepalived reads it as the name of an interface, and exits. */
 function braceAsInterface(block: Block, path: string): Diagnostic {
   return report(keepalivedFindings.fatalValue, {
     summary: `Keepalived reads { as an interface in ${path}`,
@@ -165,7 +165,7 @@ function braceAsInterface(block: Block, path: string): Diagnostic {
   });
 }
 
-/** In a list every line is an entry, also one whose word is a keyword elsewhere: no block can open there. */
+/** Builds the warning that a block after an unknown keyword, or after a list entry, closes the surrounding block. */
 function blockClosesParent({ path, body }: OpenBlock, head: Directive, block: Block | undefined): Diagnostic {
   const [{ value: word, span }] = head.words;
   const isList = body !== 'block';
@@ -183,8 +183,8 @@ function blockClosesParent({ path, body }: OpenBlock, head: Directive, block: Bl
 }
 
 /**
- * The first keyword that is after another one on its line: `state BACKUP interface eth0` is a state with surplus
- * words, which Keepalived ignores without logging it. Words of a script are not looked at.
+ * Warns about a second keyword on a line, as in `state BACKUP interface eth0`. Keepalived silently ignores it. The
+ * arguments of scripts are not checked.
  */
 function surplusKeyword(
   directive: Directive,
@@ -204,7 +204,7 @@ function surplusKeyword(
   });
 }
 
-/** `track_script chk {` tracks nothing: a word between the keyword of such a block and its brace is not an entry. */
+/** Builds the warning for a word before the brace of a list. For example, `track_script chk {` does not track chk. */
 function wordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
   return report(keepalivedFindings.surplusWords, {
     summary: `'${word.value}' before the { of ${spec.keyword} is ignored`,
@@ -216,17 +216,19 @@ function wordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
 
 interface UnknownWord {
   readonly directive: Directive;
-  /** The keywords of the block that the word is in. */
+  /** The keywords that are valid in the block that contains the word. */
   readonly table: DirectiveTable;
-  /** The keywords of that block, from the root down. */
+  /** The path of the block that contains the word, as a list of keywords from the top level down. */
   readonly keywords: readonly string[];
-  /** That it is read as. */
+  /** The release of Keepalived whose keywords apply. */
   readonly release: Release;
-  /** Whether to look for what it may have meant. */
+  /** True if the message should suggest a correction. */
   readonly suggests: boolean;
 }
 
-/** What there is to say about a word that is no keyword in its block: a likely spelling, or where it would belong. */
+/**
+ * Builds the warning about an unknown keyword. It suggests a spelling, or names the block where the keyword is valid.
+ */
 function unknownKeyword(unknown: UnknownWord): Diagnostic {
   const { directive, table, keywords, release, suggests } = unknown;
   const [word] = directive.words;
@@ -248,7 +250,7 @@ function placeInWords(block: string): string {
   return block === '' ? 'at the top level' : `in ${block}`;
 }
 
-/** Only the loss of a check is a fault of today's failover. */
+/** Returns the `after` sentence if the ignored keyword belongs to a check. Only a lost check affects failover. */
 function afterLoss(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
@@ -271,12 +273,12 @@ function whatWasMeant({ directive, table, keywords, release }: UnknownWord): Par
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }
 
-/** What the keyword of a line, which this release does not know here, is called instead. */
+/** Returns the correct keyword for a line that uses the name from another release or block, if there is one. */
 export function nameOf({ words }: Directive, table: DirectiveTable, release: Release): string | undefined {
   return nameHere(words[0].value, words.length > 1, table, release);
 }
 
-/** `lb _kind NAT`, `vrrp instance VI_1`: two words that are a keyword together. */
+/** Detects a keyword that a space has split into two words, as in `lb _kind NAT` or `vrrp instance VI_1`. */
 function splitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
   const [first, second] = words;
   if (!second || second.quoted || first.span.line !== second.span.line) return undefined;
@@ -285,20 +287,23 @@ function splitKeyword({ words }: Directive, table: DirectiveTable, release: Rele
   return text === undefined ? undefined : { at: spanBetween(first.span, second.span), text };
 }
 
-/** Up to 1.2.19 Keepalived says nothing of a line that it does not know. */
+/** Describes how Keepalived treats an unknown keyword. Releases up to 1.2.19 do not log it. */
 function fateOfUnknown(release: Release): string {
   return isAtLeast(release, '1.2.20')
     ? 'Keepalived logs the line and ignores it.'
     : 'Keepalived ignores the line without logging it.';
 }
 
-/** At the top level only definitions of checks have other names. */
+/**
+ * Describes how Keepalived treats a keyword from another release or block. At the top level, such a keyword always
+ * defines a check, so the sentence mentions the lost check.
+ */
 function fateOfMisnamed(keywords: readonly string[], release: Release): string {
   const fate = fateOfUnknown(release);
   return keywords.length > 0 ? fate : `${fate} Instances that track it run without this check.`;
 }
 
-/** A keyword that the release does not know yet, or no longer. */
+/** Builds the warning about a keyword that was added after this release, or removed before it. */
 function ofOtherReleases(
   { directive, keywords, table, release }: UnknownWord,
   spec: DirectiveSpec,
@@ -328,14 +333,18 @@ function ofOtherReleases(
 }
 
 /**
- * Puts every directive where Keepalived reads it: the grammar has the author's nesting, Keepalived's depends on its
- * keyword tables. An unknown keyword's block spills its content into the block around it, and its `}` closes that one.
+ * Assigns every directive to the block in which Keepalived reads it. That can differ from the nesting in the syntax
+ * tree, because Keepalived opens blocks only for known keywords. The content of an unknown keyword's block becomes part
+ * of the surrounding block, and its `}` closes the surrounding block.
  */
 export function bind(ast: ConfigurationAst, release: Release): Reported<readonly BoundDirective[]> {
   return new Binder(release).bind(ast);
 }
 
-/** A text with more unknown words than this is no keepalived.conf: looking for what each may have meant would take minutes. */
+/**
+ * Suggestions stop after this many unknown keywords. Such a file is not a real keepalived.conf, and the search would
+ * take minutes.
+ */
 const worthSuggesting = 200;
 
 class Binder {
@@ -352,7 +361,7 @@ class Binder {
   private readonly stack: OpenBlock[] = [this.root];
   private readonly names = new Map<string, Directive>();
   private unknownKeywords = 0;
-  /** Depth of the author's blocks whose keyword is unknown: one message for the block is enough. */
+  /** The number of open blocks with an unknown keyword. Unknown keywords inside them get no further message. */
   private insideUnknown = 0;
 
   constructor(release: Release) {
@@ -384,7 +393,7 @@ class Binder {
     }
   }
 
-  /** Reads one line in the current block. True when its keyword is unknown. */
+  /** Adds one line to the current block. Returns true if its keyword is unknown. */
   private take(directive: Directive): boolean {
     const keyword = directive.words[0].value;
     if (this.frame.awaitsBrace) this.goOnWithoutBrace(directive);
@@ -419,7 +428,7 @@ class Binder {
     return false;
   }
 
-  /** Keepalived reports the missing brace and continues inside the block. */
+  /** Handles a block without an opening brace. Keepalived logs the missing brace and continues inside the block. */
   private goOnWithoutBrace(directive: Directive): void {
     const { frame } = this;
     frame.awaitsBrace = false;
@@ -437,8 +446,8 @@ class Binder {
   }
 
   /**
-   * A block that Keepalived means to skip, but that has no brace (measured with 2.2.7): its lines go to the block of this
-   * kind before it. Where there is none Keepalived writes into memory that is not its own.
+   * Handles a block that Keepalived tries to skip, but that has no opening brace (measured with 2.2.7). Its lines are
+   * added to the previous block of the same kind. If there is no such block, Keepalived writes to invalid memory.
    */
   private goOnInstead(directive: Directive, skipped: OpenBlock, before: BoundDirective | undefined): void {
     const { skipped: _, ...frame } = skipped;
@@ -458,7 +467,7 @@ class Binder {
     const given = spec.body === 'nothing' ? directive.words.length - 1 : namesOf(directive).length;
     const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
-    // A script string that cannot be split is dropped before Keepalived misses it.
+    // Keepalived drops a script with an unclosed quote, and does not treat it as a missing value.
     const isUnsplit = spec.type === 'script' && directive.unterminatedQuote !== undefined;
     const lacksWord = given < spec.minArgs && !isUnsplit;
     const reason = skipped ?? (lacksWord ? fateWithoutWord(this.release) : undefined);
@@ -521,15 +530,15 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!isOfAnotherProcess(this.stack[1] ?? frame)) return;
-    // The process that holds the instances only counts the braces of such a block: for it a block that is still open
-    // continues, and one whose braces are complete has ended.
+    // The VRRP process only counts the braces of blocks that belong to other processes. For the VRRP process, such a
+    // block therefore ends exactly where its braces are balanced.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
     if (continues && frame.skipped === undefined) this.stack.push({ ...frame, skipped: afterEarlyClose });
   }
 
-  /** The reason why Keepalived skips a whole block, if it does. */
+  /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
   private headProblem(directive: Directive, spec: DirectiveSpec): string | undefined {
     if (spec.keyword === 'group') return this.repeatedGroup(directive);
     if (isServer(spec)) {
@@ -554,7 +563,7 @@ class Binder {
     return `A second ${spec.keyword} of the name ${name.value} is skipped as a whole.`;
   }
 
-  /** A second list of members is skipped, and Keepalived then also skips the rest of the surrounding block. */
+  /** Reports a second `group` list in a block. Keepalived skips it, together with the rest of the surrounding block. */
   private repeatedGroup(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
@@ -566,12 +575,18 @@ class Binder {
   }
 }
 
-/** What follows a block's keyword. A brace at the end is one to Keepalived even in quotes (measured with 2.2.7). */
+/**
+ * Returns the words after a block's keyword. Keepalived treats a final { as a brace even in quotes (measured with
+ * 2.2.7).
+ */
 function namesOf({ words }: Directive): readonly Word[] {
   return words.at(-1)?.value === '{' ? words.slice(1, -1) : words.slice(1);
 }
 
-/** Measured with 2.2.7; in a list only if it is alone. */
+/**
+ * The reason for ignoring a quoted }. In a list, it ends the block only if it is alone on its line (measured with
+ * 2.2.7).
+ */
 const quotedEnd =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
 

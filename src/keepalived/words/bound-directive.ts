@@ -3,28 +3,28 @@ import type { DirectiveSpec } from '../../../grammar/directives/spec.ts';
 import { type Span, spanBetween } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 
-/** Why Keepalived does nothing with a directive. */
+/** The reason why Keepalived does not use a directive. */
 interface Verdict {
   readonly kind: 'unknown' | 'ignored';
   readonly reason: string;
 }
 
-/** A directive in the place that Keepalived reads it in, which need not be the author's. */
+/** A directive in the block where Keepalived reads it, which can differ from the block where it is written. */
 export interface BoundDirective {
   readonly directive: Directive;
-  /** A keyword with its words, or an entry of a list. */
+  /** Whether the line is a keyword with its arguments or an entry of a list. */
   readonly kind: 'keyword' | 'entry';
-  /** Readable and free of secrets: `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. */
+  /** A readable path without any secrets, such as `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. */
   readonly path: string;
-  /** Keywords from the root down; an entry has those of its block. */
+  /** The keywords from the top level down to this directive. For a list entry, they end with the list's keyword. */
   readonly keywords: readonly string[];
-  /** Of the keyword, or of the block that an entry is in; absent for an unknown word. */
+  /** The table row of the keyword, or of the list that contains the entry. It is absent for an unknown keyword. */
   readonly spec?: DirectiveSpec;
   readonly children: readonly BoundDirective[];
   readonly verdict?: Verdict;
 }
 
-/** The words after the keyword. */
+/** Returns the words after the keyword. */
 export function argumentsOf(bound: BoundDirective): readonly string[] {
   return bound.directive.words.slice(1).map((word) => word.value);
 }
@@ -33,12 +33,12 @@ export function argumentOf(bound: BoundDirective, index = 0): string {
   return bound.directive.words[index + 1]?.value ?? '';
 }
 
-/** The place of one argument, or of the whole directive where it is missing. */
+/** Returns the position of an argument, or of the whole directive if the argument is missing. */
 export function argumentSpan(bound: BoundDirective, index = 0): Span {
   return bound.directive.words[index + 1]?.span ?? bound.directive.span;
 }
 
-/** All directives below and including these, in reading order. */
+/** Yields the given directives and all directives nested in them, in file order. */
 export function* walkBound(directives: readonly BoundDirective[]): Generator<BoundDirective> {
   for (const bound of directives) {
     yield bound;
@@ -46,10 +46,12 @@ export function* walkBound(directives: readonly BoundDirective[]): Generator<Bou
   }
 }
 
-/** The content of a block, or of all blocks of a name that Keepalived merges. */
+/** The content of one block, or the merged content of several blocks with the same keyword. */
 export type BlockContent = Pick<BoundDirective, 'children'>;
 
-/** The children with a keyword that Keepalived takes notice of, in their order. */
+/**
+ * Returns the lines of a block that have one of the keywords, in file order. Lines that Keepalived skips are left out.
+ */
 export function childrenNamed({ children }: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
   const byKeyword = indexes.get(children) ?? indexed(children);
   const [only] = keywords;
@@ -58,7 +60,10 @@ export function childrenNamed({ children }: BlockContent, ...keywords: readonly 
   return children.filter((child) => isRead(child) && keywords.includes(child.directive.words[0].value));
 }
 
-/** An instance is asked for some sixty keywords, of which it has ten. Nothing changes a block's children once it is bound. */
+/**
+ * Caches the lines of each block by keyword, because about sixty keywords are looked up in every instance. The cache
+ * stays valid because a bound block never changes.
+ */
 const indexes = new WeakMap<readonly BoundDirective[], ReadonlyMap<string, readonly BoundDirective[]>>();
 
 function indexed(children: readonly BoundDirective[]): ReadonlyMap<string, readonly BoundDirective[]> {
@@ -71,20 +76,20 @@ function isRead({ kind, verdict }: BoundDirective): boolean {
   return kind === 'keyword' && !verdict;
 }
 
-/** The entries of all blocks of these names: repeated blocks add up. */
+/** Returns the entries of all lists with these keywords. Keepalived combines repeated lists. */
 export function entriesOf(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
   return childrenNamed(bound, ...keywords).flatMap((block) =>
     block.children.filter((child) => child.kind === 'entry' && !child.verdict),
   );
 }
 
-/** The word as it is in the file; undefined where a definition was written out there. */
+/** Returns the word as it is written in the file, or undefined if it comes from an expanded definition. */
 export function sourceText({ value, quoted, span }: Word): string | undefined {
   const text = quoted ? `"${value}"` : value;
   return span.line === span.endLine && span.endColumn - span.column === text.length ? text : undefined;
 }
 
-/** Consecutive words: their place, and the text from the first to the last, if it is so in the file. */
+/** Returns the position and source text of consecutive words, or undefined if they are not written so in the file. */
 export function stretch({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];
   if (!from || !to || from.span.file !== to.span.file || from.span.line !== to.span.line) return undefined;
@@ -106,7 +111,7 @@ function offsetOf(words: readonly Word[], index: number, text: string): number {
   return offset;
 }
 
-/** Blanks to put before a line of its own below this place. */
+/** Returns the spaces that indent a new line to the column of this position. */
 export function indentOf(at: Span): string {
   return ' '.repeat(at.column - 1);
 }

@@ -43,12 +43,12 @@ export function takeBack(line: BoundDirective, reason: string, log: ReadingLog):
   });
 }
 
-/** Why an entry is lost: a word is missing, at which Keepalived exits, or it drops the entry. */
+/** The reason why an entry failed: a value is missing, which makes Keepalived exit, or the entry is invalid. */
 type Failure = { readonly lacksWordAfter: Word } | { readonly reason: string; readonly at: Word };
 
 /**
- * The words of an entry whose options may be in any order, read from left to right as Keepalived does. The first
- * failure ends the entry: what is read after it is nothing.
+ * A cursor over the words of a list entry, which reads its options from left to right as Keepalived does. Only the
+ * first failure is recorded, and it ends the entry.
  */
 export class EntryWords {
   readonly entry: BoundDirective;
@@ -73,7 +73,7 @@ export class EntryWords {
     return this.hasFailed || this.index >= this.words.length;
   }
 
-  /** How many words are left. */
+  /** The number of words that have not been read yet. */
   get left(): number {
     return this.words.length - this.index;
   }
@@ -94,14 +94,14 @@ export class EntryWords {
     return word?.value ?? '';
   }
 
-  /** Reads the word if it is this one. */
+  /** Consumes the next word if it equals `text`, and returns true in that case. */
   takeIf(text: string): boolean {
     const isNext = this.peek() === text;
     if (isNext) this.index++;
     return isNext;
   }
 
-  /** Reads the last word again. */
+  /** Moves back by one word, so that the last word is read again. */
   back(): void {
     this.index--;
   }
@@ -110,7 +110,7 @@ export class EntryWords {
     this.index++;
   }
 
-  /** Reads no further. */
+  /** Skips all remaining words of the entry. */
   stop(): void {
     this.index = this.words.length;
   }
@@ -119,7 +119,7 @@ export class EntryWords {
     this.failure ??= { reason, at: this.last };
   }
 
-  /** A decimal number of which nothing is left over. */
+  /** Reads the next word as a decimal number from 0 to `high`. Any other word drops the entry. */
   whole(what: string, high = 4_294_967_295): number {
     const text = this.take();
     const value = readStrictWhole(text, 0, high);
@@ -127,7 +127,7 @@ export class EntryWords {
     return value ?? 0;
   }
 
-  /** An address without a prefix length, of the family of the others. */
+  /** Reads the next word as an IP address without a prefix length. Any other word drops the entry. */
   address(what: string): IpAddress | undefined {
     const text = this.take();
     const address = parseIpAddress(text);
@@ -142,19 +142,19 @@ export class EntryWords {
     return network;
   }
 
-  /** All addresses of an entry are of one family; the first one decides. */
+  /** Sets the address family of the entry. If the entry already has the other family, it is dropped. */
   agreeOn(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
     else this.drop('it mixes IPv4 and IPv6');
   }
 
-  /** Says that Keepalived keeps the entry and does without something in it. */
+  /** Reports that Keepalived ignores an option but keeps the entry. */
   doWithout(what: string, reason: string): undefined {
     dropOption(this.log, this.entry, what, reason);
   }
 
-  /** Reports the failure. True if the entry is used. */
+  /** Reports the recorded failure, if there is one. Returns true if Keepalived uses the entry. */
   conclude(kind: string): boolean {
     if (!this.failure) return true;
     if ('lacksWordAfter' in this.failure) {

@@ -6,33 +6,33 @@ import { type ReadingLog, readLeadingWhole, usedValue } from './reading-log.ts';
 
 export type Family = 'ipv4' | 'ipv6';
 
-/** An address as a number, so that two notations of one address compare equal. */
+/** An IP address as a number, so that different notations of the same address compare equal. */
 export interface IpAddress {
   readonly family: Family;
   readonly value: bigint;
-  /** As the author wrote it. */
+  /** The address as it is written in the configuration. */
   readonly text: string;
 }
 
-/** Reads a dotted IPv4 or any IPv6 notation; undefined for anything else. */
+/** Parses an IPv4 address in dotted notation, or an IPv6 address. Returns undefined for any other text. */
 export function parseIpAddress(text: string): IpAddress | undefined {
   const family: Family = text.includes(':') ? 'ipv6' : 'ipv4';
   const value = family === 'ipv6' ? parseIpv6(text) : parseIpv4(text);
   return value === undefined ? undefined : { family, value, text };
 }
 
-/** An address of which Keepalived drops a range or a prefix length that follows it: `10.0.0.1/24`, `10.0.0.1-9`. */
+/** Parses an address and ignores a following prefix length or range, as in `10.0.0.1/24` or `10.0.0.1-9`. */
 export function parseBareAddress(text: string): IpAddress | undefined {
   const end = text.search(text.includes('-') ? '-' : '/');
   return parseIpAddress(end < 0 ? text : text.slice(0, end));
 }
 
-/** One text per address, whatever its notation. */
+/** Returns a key that is the same for all notations of an address. */
 export function addressKey(address: IpAddress): string {
   return `${address.family}:${address.value.toString(16)}`;
 }
 
-/** fe80::/10 */
+/** True if the address is an IPv6 link-local address (fe80::/10). */
 export function isLinkLocal({ family, value }: Pick<IpAddress, 'family' | 'value'>): boolean {
   return family === 'ipv6' && value >> 118n === 0x3fan;
 }
@@ -45,7 +45,10 @@ export function formatIpv4(value: bigint): string {
   return [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.');
 }
 
-/** An address as text, as Keepalived prints it: IPv6 in its short form (RFC 5952), IPv4 in it with dots. */
+/**
+ * Formats an address as Keepalived prints it. IPv6 uses the short form of RFC 5952, with dots for a mapped IPv4
+ * address.
+ */
 export function formatIpAddress(family: Family, value: bigint): string {
   if (family === 'ipv4') return formatIpv4(value);
   const mapped = value >> 32n === 0xffffn;
@@ -62,7 +65,7 @@ export function formatIpAddress(family: Family, value: bigint): string {
 
 function parseIpv4(text: string): bigint | undefined {
   const parts = text.split('.');
-  // A leading zero would make it octal to some: inet_pton takes none.
+  // inet_pton rejects leading zeros, which other parsers would read as octal.
   const areOctets = parts.every((part) => /^(?:0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
   if (parts.length !== 4 || !areOctets) return undefined;
   return parts.reduce((value, part) => (value << 8n) | BigInt(part), 0n);
@@ -96,24 +99,27 @@ function groupsOf(text: string): number[] | undefined {
   return groups;
 }
 
-/** 224.0.0.0/4, or ff00::/8; of that, the link-local ones have a 2 as second half of their second octet. */
+/** True if the address is in 224.0.0.0/4 or ff00::/8. With `link-local`, an IPv6 address must also have scope 2. */
 export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-local'): boolean {
   if (family === 'ipv4') return value >> 28n === 14n;
   return value >> 120n === 0xffn && (scope === 'any' || ((value >> 112n) & 15n) === 2n);
 }
 
-/** Where a route leads, or what a rule looks at. */
+/** A network in a route or routing rule, such as its destination. */
 export interface Network {
   readonly family: Family;
-  /** As written; its host bits may be set. Absent for everything. */
+  /** The address as written, which may have host bits set. It is absent for `default`, which matches all addresses. */
   readonly address?: IpAddress | undefined;
   readonly prefixLength: number;
 }
 
-/** ADDR[/PREFIX]; a word for everything leaves the family open. Undefined for anything else. */
+/**
+ * Parses ADDR[/PREFIX]. The words default, any and all give `default`, which has no address family yet. Returns
+ * undefined for any other text.
+ */
 export function readNetwork(text: string, word: Word, log: ReadingLog): Network | 'default' | undefined {
   if (['default', 'any', 'all'].includes(text)) return 'default';
-  // As 2.0.7 and older spelled `inet6 default`.
+  // Releases up to 2.0.7 wrote `inet6 default` as `default6`.
   if (text === 'default6') return { family: 'ipv6', prefixLength: 0 };
   const [host, length] = cut(text, '/');
   const address = parseIpAddress(host);
@@ -125,8 +131,9 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 }
 
 /**
- * Digits before other characters are used; a length that is too large, such as a netmask, means all bits. An address that is held
- * must not end with /0 by mistake.
+ * Parses a prefix length as Keepalived does. It uses the leading digits, and replaces a value that is too large, such
+ * as a netmask, with 32 or 128. With `isHeld`, the address is assigned to an interface, so an accidental /0 is an
+ * error.
  */
 export function readPrefixLength(
   text: string,
@@ -151,18 +158,18 @@ export function readPrefixLength(
   return used;
 }
 
-/** Everything, of the family that the rest of the entry has decided; IPv4 where nothing has. */
+/** Turns `default` into a /0 network of the entry's address family, or of IPv4 if the entry has no family. */
 export function ofFamily(network: Network | 'default', family: Family | undefined): Network {
   return network === 'default' ? { family: family ?? 'ipv4', prefixLength: 0 } : network;
 }
 
 export interface ServerAddress {
   readonly address: IpAddress;
-  /** 0: none was given. */
+  /** The port of the server, or 0 if none was given. */
   readonly port: number;
 }
 
-/** `ADDR [PORT]` as all servers have it; undefined if Keepalived does not accept it. A port of zeros is no port. */
+/** Parses the `ADDR [PORT]` of a server. Returns undefined if it is invalid. Port 0 is the same as no port. */
 export function readServerAddress(address: string, port?: string): ServerAddress | undefined {
   const parsed = parseBareAddress(address);
   if (port === undefined || /^0*$/.test(port)) return parsed && { address: parsed, port: 0 };
@@ -170,12 +177,12 @@ export function readServerAddress(address: string, port?: string): ServerAddress
   return parsed && value !== undefined ? { address: parsed, port: value } : undefined;
 }
 
-/** A firewall mark, with Keepalived's leniency. */
+/** Parses a firewall mark. Like Keepalived, it ignores any characters after the leading digits. */
 export function readMark(text: string): number | undefined {
   return usedValue(readLeadingWhole(text, 0, 4_294_967_295));
 }
 
-/** Why Keepalived skips a virtual_server or real_server block as a whole, if it does. */
+/** Returns the reason why Keepalived skips a whole virtual_server or real_server block, or undefined if it does not. */
 export function serverHeadProblem({ words }: Directive): string | undefined {
   const [keyword, first, second] = words.map(({ value }) => value);
   if (first === undefined) return undefined;

@@ -12,20 +12,21 @@ import { codesOf, type Diagnostic, placeKey, report, type Span } from '../../../
 import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
 
-/** A mistake after which Keepalived reads lines in another block than the one that they were written for. */
+/** A mistake that makes Keepalived read some lines in a different block than the author intended. */
 interface Displacement {
   readonly at: Span;
-  /** The first and the last of these lines. */
+  /** The numbers of the first and the last misplaced line. */
   readonly lines: readonly [first: number, last: number];
-  /** The block that lacks them. */
+  /** The block for which the misplaced lines were written. */
   readonly owner?: Directive | undefined;
-  /** Its own message is an error, which says enough of all. */
+  /** True if the mistake itself is reported as an error, so that follow-up errors can be dropped too. */
   readonly isError?: true;
 }
 
 /**
- * Leaves out what follows from a brace or from an unknown keyword with a block: that lines are unknown where Keepalived reads
- * them, and that the block which they were written for lacks them. An error of that block moves to the cause.
+ * Removes the follow-up messages of a misplaced brace or of an unknown keyword with a block. These are the messages
+ * about the misplaced lines, and about the block that lacks those lines. An error about that block is kept, and is
+ * moved to the position of the cause.
  */
 export function withoutConsequences(
   diagnostics: readonly Diagnostic[],
@@ -37,14 +38,14 @@ export function withoutConsequences(
     ),
   );
   const found = [...missing(statements), ...early(statements), ...afterUnknown(statements, spilled)].filter(
-    // All lines of a definition have one place.
+    // All lines of an expanded definition share one position, so cause and effect cannot be told apart there.
     ({ at, owner }) => !owner || placeKey(owner.span) !== placeKey(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // That a line is overridden follows from the one that overrides it.
+    // A note about an overridden line is also a follow-up message if the overriding line is misplaced.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isIn = ({ lines: [first, last], at: { file } }: Displacement) =>
@@ -63,7 +64,7 @@ function missing(statements: readonly Statement[]): Displacement[] {
   if (found.length === 0) return [];
   const blocks = directivesOf(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
-    // The } of the block around it closes the one that it is in.
+    // The misplaced lines end at the }, which was meant for the outer block but closes the inner one.
     const around = blocks.find((block) => block.statements.includes(before));
     const last = around?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };
@@ -79,7 +80,7 @@ function early(statements: readonly Statement[]): Displacement[] {
   });
 }
 
-/** The lines after a block that Keepalived does not open, up to the end of the block around it. */
+/** Finds the lines that are misplaced by an unknown block. They reach to the end of the surrounding block. */
 function afterUnknown(statements: readonly Statement[], spilled: ReadonlySet<string>): Displacement[] {
   if (spilled.size === 0) return [];
   return directivesOf(statements).flatMap((owner) => {
@@ -93,7 +94,7 @@ function afterUnknown(statements: readonly Statement[], spilled: ReadonlySet<str
   });
 }
 
-/** Messages that say of signs what they were probably meant to be, and leave it to another what Keepalived does. */
+/** The codes of the messages that point out a wrong character, but do not describe how Keepalived treats the line. */
 const lacksConsequence = codesOf(
   readerFindings.definitionNotSubstituted,
   mistakeFindings.typographicQuotes,
@@ -101,7 +102,7 @@ const lacksConsequence = codesOf(
   mistakeFindings.foreignPunctuation,
   mistakeFindings.singleQuotes,
 );
-/** All that say of a word what it was probably meant to be. */
+/** The codes of all messages that explain what the author probably meant. */
 const tellsMeaning = new Set([
   ...lacksConsequence,
   ...codesOf(
@@ -113,7 +114,7 @@ const tellsMeaning = new Set([
     mistakeFindings.prefixNotMeant,
   ),
 ]);
-/** Messages that only say that something is no keyword, no value, no entry. */
+/** The codes of the messages that only state that a keyword, value or entry is invalid. */
 const onlyRefuses = codesOf(
   keepalivedFindings.unknownKeyword,
   keepalivedFindings.skippedBlock,
@@ -123,12 +124,17 @@ const onlyRefuses = codesOf(
   keepalivedFindings.scriptArguments,
   keepalivedFindings.surplusWords,
 );
-/** Errors that name a consequence: the reason goes into them. KP301 is of a later stage: no instance has an address. */
+/**
+ * The codes of errors that describe only an effect, and absorb the message about its cause. KP301 comes from a later
+ * stage, and means that no instance has an address.
+ */
 const fatal = new Set([
   ...codesOf(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
-/** Reasons that say more than the consequence: the error begins with them. */
+/**
+ * The codes of the messages that explain more than the error they cause. Their summary replaces the error's summary.
+ */
 export const causes = codesOf(
   parserFindings.unclosedBlock,
   keepalivedFindings.blockClosesParent,
@@ -136,17 +142,17 @@ export const causes = codesOf(
 );
 const { code: unknownKeyword } = keepalivedFindings.unknownKeyword;
 const { code: ofOtherRelease } = keepalivedFindings.keywordOfOtherRelease;
-/** Said once for all nodes. */
+/** The note about script security is shown only once for all nodes. */
 const { code: onceForAll } = mistakeFindings.scriptSecurity;
 const { code: template } = mistakeFindings.template;
 const { code: conflict } = mistakeFindings.mergeConflict;
-/** Inside a merge conflict, that one line overrides another is no news. */
+/** A note about an overridden line is dropped inside a merge conflict, where it is to be expected. */
 const { code: overridden } = keepalivedFindings.overridden;
 
 /**
- * One mistake, one message. Where a message tells what a word was meant to be, one that only refuses the word is left out,
- * after it has lent what Keepalived does with it. Where the mistake makes Keepalived exit, the error stays and takes the
- * reason and the suggestion over. Nothing else is changed, and no error is left out for a warning.
+ * Merges the messages about the same mistake into one. If one message explains what a word was meant to be and another
+ * only rejects the word, the first is kept and gets the detail of the second. If the mistake makes Keepalived exit, the
+ * error is kept and gets the reason and the suggestion. An error is never dropped in favour of a warning.
  */
 export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
@@ -174,11 +180,11 @@ export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnosti
 
 function linesUnder(at: Span | undefined): string[] {
   if (!at) return [];
-  // A conflict goes over many lines; nothing else does.
+  // Only the message about a merge conflict spans several lines.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
 }
 
-/** The message that makes this one needless. */
+/** Returns the message that makes this message redundant, if there is one. */
 function coverOf(
   diagnostic: Diagnostic,
   lines: ReadonlyMap<string, readonly Diagnostic[]>,
@@ -189,15 +195,15 @@ function coverOf(
     (other) => other.at && overlap(at, other.at),
   );
   const errors = here.filter((other) => fatal.has(other.code));
-  // Of two errors at one word the one that names the word stays, not the one that names the instance.
+  // If two errors point to the same word, the error that names the word is preferred to one that names the instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatal.has(code)) return error === diagnostic ? undefined : error;
-  // A release that lacks the keyword explains its block; a block is said once to end the one around it.
+  // If several messages name the same word, the one about a keyword of another release is preferred as the cause.
   const reasons = here.filter((other) => causes.has(other.code) && isOfWord(other, diagnostic));
   const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
   if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
   if (error && (onlyRefuses.has(code) || lacksConsequence.has(code))) return error;
-  // An error that was moved to its cause has the very same span; others are only near.
+  // An error that was moved to its cause shares the same span object. Other errors merely overlap with it.
   if (causes.has(code)) return errors.find((other) => other.at === at);
   const meaning = here.find((other) => other !== diagnostic && tellsMeaning.has(other.code));
   if (meaning?.code === conflict) return isMark(diagnostic) || code === overridden ? meaning : undefined;
@@ -207,7 +213,10 @@ function coverOf(
   );
 }
 
-/** Whether a message names the word that another one quotes: all lines of a definition have one place. */
+/**
+ * True if a message mentions the word that another message quotes. Comparing positions is not enough, because all lines
+ * of an expanded definition share one position.
+ */
 function isOfWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
   return quoted !== undefined && summary.includes(quoted);
@@ -225,7 +234,7 @@ function overlap(one: Span, other: Span): boolean {
 function withOther(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return withSuggestion(one, other);
   if (fatal.has(one.code)) return withReason(one, other);
-  // A fault of today's failover must reach the report, whichever message says it.
+  // A problem with the existing failover must appear in the report, so the merged message keeps that flag.
   return { ...withConsequence(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 
@@ -254,7 +263,7 @@ function withReason(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
   return withSuggestion({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
 }
 
-/** One warning for all ids of which no node is, at their first lines: `@lb3 …` where only lb1 and lb2 are given. */
+/** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */
 export function conditionsWithoutNode(
   nodes: readonly string[],
   readerLines: readonly ReaderLine[],

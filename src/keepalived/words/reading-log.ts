@@ -19,30 +19,30 @@ import {
   childrenNamed,
 } from './bound-directive.ts';
 
-/** A value and the line it comes from; without one it is Keepalived's default. */
+/** A value and the line that sets it. If there is no line, the value is Keepalived's default. */
 export interface Setting<T> {
   readonly value: T;
   readonly from?: BoundDirective | undefined;
 }
 
-/** What a line gives: a value, or a problem with the value that Keepalived uses instead, if any. */
+/** The result of parsing a line: either a value, or a problem and possibly the value that Keepalived uses instead. */
 export type Reading<T> =
   | { readonly value: T }
   | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
-/** What Keepalived uses after a line, if the line gives anything. */
+/** Returns the value that Keepalived takes from a line, or undefined if it ignores the line. */
 export function usedValue<T>(reading: Reading<T>): T | undefined {
   return 'value' in reading ? reading.value : reading.instead;
 }
 
 /**
- * Gathers, while one node is understood, what Keepalived ignores and what there is to report. The release is the one that
- * the node is read as: what it does differently is in the readers of the values.
+ * Collects the diagnostics and the ignored directives while the configuration of one node is interpreted. It also
+ * carries the Keepalived release, which the readers of values use to imitate that release.
  */
 export class ReadingLog {
   readonly release: Release;
   readonly diagnostics: Diagnostic[] = [];
-  /** Directives that Keepalived does nothing with, and why. */
+  /** The directives that Keepalived ignores, each with the reason. */
   readonly ignored = new Map<BoundDirective, string>();
 
   constructor(release: Release = defaultRelease) {
@@ -61,13 +61,13 @@ export class ReadingLog {
     if (this.diagnostics.length < findingsPerStage) this.diagnostics.push(diagnostic);
   }
 
-  /** Says something of a line; `fate` is why Keepalived does nothing with it. */
+  /** Reports a message about a line. If `ignoredBecause` is given, the line is also marked as ignored. */
   say(bound: BoundDirective, finding: Finding, details: ReportDetails & { readonly fate?: string }): void {
     if (details.fate !== undefined) this.ignore(bound, details.fate);
     this.warn(finding, { at: bound.directive.span, ...details });
   }
 
-  /** A keyword (or several that set one thing) of which the last valid line wins. */
+  /** Reads a setting for which the last valid line wins. Several keywords may be given if they set the same value. */
   last<T>(
     block: BlockContent,
     keywords: string | readonly string[],
@@ -79,7 +79,8 @@ export class ReadingLog {
       const keyword = bound.directive.words[0].value;
       const reading = read(bound);
       if ('problem' in reading) {
-        // Sample files state defaults in this way: Keepalived reports the line, and does what it says.
+        // Sample files often set 0 explicitly. If 0 is also the value that Keepalived falls back to, no warning is
+        // needed.
         if (statesValue(bound, reading.instead ?? setting.value))
           this.ignore(
             bound,
@@ -95,7 +96,7 @@ export class ReadingLog {
     return setting;
   }
 
-  /** A keyword of which the first valid line wins. */
+  /** Reads a setting for which the first valid line wins. */
   first<T>(block: BlockContent, keyword: string, read: (bound: BoundDirective) => Reading<T>): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
     for (const bound of childrenNamed(block, keyword)) {
@@ -107,20 +108,20 @@ export class ReadingLog {
     return found?.value;
   }
 
-  /** A keyword without a value; words after it are ignored. */
+  /** Returns the first line of a keyword that takes no value, and marks repeated lines as ignored. */
   flag(block: BlockContent, keyword: string): BoundDirective | undefined {
     const [first, ...repeats] = childrenNamed(block, keyword);
     for (const repeat of repeats) this.ignore(repeat, `${keyword} is already on.`);
     return first;
   }
 
-  /** The same as a setting. */
+  /** Reads a keyword that takes no value, and returns it as a boolean setting. */
   isOn(block: BlockContent, keyword: string): Setting<boolean> {
     const from = this.flag(block, keyword);
     return { value: from !== undefined, from };
   }
 
-  /** A line that is ignored because Keepalived uses the first one of its kind. */
+  /** Reports a line that Keepalived ignores because it uses an earlier line with the same keyword or name. */
   repeated(bound: BoundDirective, earlier: BoundDirective, what: string): void {
     const { line } = earlier.directive.span;
     this.say(bound, keepalivedFindings.overridden, {
@@ -141,7 +142,7 @@ export class ReadingLog {
     });
   }
 
-  /** A line whose value is not used as written. */
+  /** Reports a line with an invalid value, and marks the line as ignored. */
   refuse(
     bound: BoundDirective,
     problem: string,
@@ -161,41 +162,44 @@ export class ReadingLog {
   }
 }
 
-/** Zero is the same in any unit. */
+/** True if the line sets 0 and Keepalived also uses 0. Only 0 can be compared without knowing the unit. */
 function statesValue(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = argumentsOf(bound);
   return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
-/** A whole number as Keepalived accepts it: decimal, also after spaces and a plus sign, but not hexadecimal. */
+/** Parses a decimal integer as Keepalived does. Leading spaces and a sign are allowed, but hexadecimal is not. */
 function parseWhole(text: string): number | undefined {
   return /^[ \t\n\v\f\r]*[+-]?\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** The least and the greatest number that a keyword's row allows; an unknown word has no row and no limits. */
+/** Returns the lowest and highest number that the keyword table allows. An unknown keyword has no limits. */
 export function allowed({ spec }: BoundDirective): readonly [low: number, high: number] {
   return spec ? limitsOf(spec) : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 }
 
 /**
- * A whole number from `low` to `high` for the keywords whose reader is lenient (keepalived up to 2.4): words like `5x` are
- * reported, and the digits before the other characters are used anyway, 0 if there are none.
+ * Parses an integer from `low` to `high` like Keepalived's lenient parser (up to 2.4). For a word such as `5x`,
+ * Keepalived logs an error but uses the leading digits, or 0 if there are none.
  */
 export function readLeadingWhole(text: string, low: number, high: number): Reading<number> {
   const value = Number(/^[ \t\n\v\f\r]*([+-]?\d+)/.exec(text)?.[1] ?? 0);
   const problem = parseWhole(text) === undefined ? 'not a whole number' : `outside ${low} to ${high}`;
   if (value < low || value > high) return { problem };
-  // An empty word, "", is a 0 without a complaint.
+  // Keepalived silently reads an empty word ("") as 0.
   return problem === 'not a whole number' && text !== '' ? { problem, instead: value } : { value };
 }
 
-/** The same for a keyword's first argument and its limits, with the value that replaces an invalid one. */
+/**
+ * Leniently parses the first argument of a line as an integer within the keyword's limits. `instead` replaces a value
+ * that cannot be used.
+ */
 export function readLenientWhole(bound: BoundDirective, instead?: number): Reading<number> {
   const reading = readLeadingWhole(argumentOf(bound), ...allowed(bound));
   return 'problem' in reading && instead !== undefined ? { instead, ...reading } : reading;
 }
 
-/** A whole number for the keywords whose reader takes nothing else. */
+/** Parses the first argument of a line as an integer, and refuses any trailing characters. */
 export function readWhole(
   bound: BoundDirective,
   instead?: number,
@@ -208,15 +212,16 @@ export function readWhole(
   return { value };
 }
 
-/** A time in seconds, in milliseconds. */
+/** Parses the first argument of a line as seconds, and returns milliseconds. */
 export function readSecondsMs(bound: BoundDirective, release: Release = defaultRelease): Reading<number> {
   const [low, high] = allowed(bound);
   return readSecondsWordMs(argumentOf(bound), low * 1000, high * 1000, release);
 }
 
 /**
- * A decimal number of seconds with up to six places (or as many as are kept), `.5` included; in milliseconds. Keepalived
- * shifts the point by six places in the text and then reads the digits before any other character, so that `5m` is five microseconds.
+ * Parses a decimal number of seconds, such as `2` or `.5`, and returns milliseconds. `kept` is the number of decimal
+ * places. Keepalived first removes the point and appends zeros to the text, and then reads the leading digits. As a
+ * result, `5m` means five microseconds.
  */
 export function readSecondsWordMs(
   text: string,
@@ -241,13 +246,18 @@ export function readSecondsWordMs(
     : { problem: 'not a number of seconds', instead: value, shown: `${value / 1000} s` };
 }
 
-/** Up to 2.1 the number before any rubbish is read first, so that `5m` is five seconds (measured with 2.1.5). */
+/**
+ * Converts seconds to microseconds as releases up to 2.1 do. They read the leading number first, so `5m` means five
+ * seconds (measured with 2.1.5).
+ */
 function shiftedNumber(text: string): string {
   const [, number = '', rubbish = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];
   return `${Math.round(Number(number) * 1e6)}${rubbish}`;
 }
 
-/** `true on yes` and nothing at all mean yes, `false off no` mean no. */
+/**
+ * Parses a boolean argument. `true`, `on`, `yes` and a missing argument mean true. `false`, `off` and `no` mean false.
+ */
 export function readBoolean(bound: BoundDirective): Reading<boolean> {
   const [word] = argumentsOf(bound);
   if (word === undefined || ['true', 'on', 'yes'].includes(word)) return { value: true };
@@ -255,13 +265,13 @@ export function readBoolean(bound: BoundDirective): Reading<boolean> {
   return { problem: 'neither true, on, yes nor false, off, no' };
 }
 
-/** A decimal number for readers that take nothing else, an empty word for 0. */
+/** Parses an unsigned integer from `low` to `high`, and refuses any trailing characters. An empty word means 0. */
 export function readStrictWhole(text: string, low: number, high: number): number | undefined {
   const value = text === '' ? 0 : text.trimStart().startsWith('-') ? undefined : parseWhole(text);
   return value !== undefined && value >= low && value <= high ? value : undefined;
 }
 
-/** The same with decimal places, of which surplus ones are rounded. */
+/** Parses an unsigned decimal number from `low` to `high`, and rounds it to the given number of places. */
 export function readStrictDecimal(
   text: string,
   places: number,
@@ -278,7 +288,7 @@ export function readStrictDecimal(
   return result !== undefined && result >= low && result <= high ? result : undefined;
 }
 
-/** What the kernel takes for a name. */
+/** True if the kernel accepts this text as the name of an interface. */
 export function canBeInterface(name: string): boolean {
   return name.length <= 15 && /^[^:/\s]+$/.test(name) && name !== '.' && name !== '..';
 }

@@ -8,13 +8,15 @@ import { type Diagnostic, type Reported, report } from '../../../grammar/source/
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 
-/** Up to 1.2.19 only these keywords put the words between two quotes together again (read in its source). */
+/**
+ * Matches the only keywords for which releases up to 1.2.19 join the words between quotes (according to their source).
+ */
 const joinsWords =
   /^(?:script|notify\w*|quorum_(?:up|down)|misc_path|path|digest|virtualhost|router_id|notification_email_from|smtp_server|lvs_id|plugin_dir|password|ca|certificate|key)$/;
 
 /**
- * Up to 1.2.19 a double quote is a word by itself (measured with 1.2.13 and 1.2.19): the value of `auth_pass "x"` is `"`.
- * Later releases read the text as it is.
+ * Splits quoted words as releases up to 1.2.19 do, for which a double quote is a separate word (measured with 1.2.13
+ * and 1.2.19). The value of `auth_pass "x"` is then `"`. For later releases, the syntax tree is returned unchanged.
  */
 export function wordsOfRelease(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
   if (isAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
@@ -28,7 +30,7 @@ export function wordsOfRelease(ast: ConfigurationAst, release: Release): Reporte
 
 function splitWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // A quoted } is a brace without effect; the reader has put the quotes there.
+  // The line reader itself quotes a } that closes no block, so these quotes are not from the user.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || joinsWords.test(first.value)) return directive;
   diagnostics.push(
