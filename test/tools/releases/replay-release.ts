@@ -6,6 +6,7 @@ import type { PcsDialect, TargetName } from '../../../src/translation.ts';
 import { contentOfCib, contentOfPlan } from '../../emit/targets/cib-content.ts';
 import type { Machine } from '../../emit/targets/machine.ts';
 import { translatedCases, translationInput } from '../../fixtures.ts';
+import { listUnknownParameters, omitParameters } from './newer-parameters.ts';
 import type { Release } from './releases.ts';
 
 interface Subject {
@@ -33,12 +34,13 @@ export function replayRelease(
   print: (line: string) => void,
 ): number {
   const chosen = translatedCases.filter(({ name }) => name.includes(only));
+  const unknown = listUnknownParameters(machine);
   const subjects = chosen.map((fixture): Subject => {
     const input = translationInput(fixture);
     const planFor = (pcs: PcsDialect): Plan => {
       const { plan } = translate({ ...input, options: { ...input.options, pcs } });
       if (!plan) throw new Error(`${fixture.name} is not translated`);
-      return plan;
+      return omitParameters(plan, unknown);
     };
     return { name: fixture.name, plan: planFor('portable'), own: planFor(release.pcs) };
   });
