@@ -49,7 +49,8 @@ node_disable_nfs_server() { # ACTIVE-NODE RECORD
     systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
   fi
   systemctl --quiet disable nfs-server.service
-  if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service; fi
+  # The agent would keep a running rpc.statd, which then has no permission to write to the shared state directory.
+  if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
 # nfsnotify looks for the clients of NFS 3 in the subdirectory statd. Debian's rpc.statd writes them one level higher.

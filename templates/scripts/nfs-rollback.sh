@@ -1,5 +1,5 @@
 # Gives the running NFS server back to systemd and to Keepalived's scripts.
-hooks[before_return]+=' give_back_nfs_server'
+hooks[before_return]+=' release_shared_nfs_state give_back_nfs_server'
 hooks[at_end]+=' report_shared_nfs_state'
 
 give_back_nfs_server() {
@@ -17,8 +17,18 @@ give_back_nfs_server() {
   fi
 }
 
-# The mount at /var/lib/nfs keeps the disk in use after a notify script has unmounted it. Only a restart of the server
-# releases it, and the administrator chooses the time.
+# The mount at /var/lib/nfs would keep the disk in use after a notify script has unmounted it. The next MASTER would then
+# mount the disk a second time.
+release_shared_nfs_state() {
+  local node
+  local -A nfs
+  read_nfs_plan
+  if [[ -z ${nfs[state]} ]]; then return 0; fi
+  run on_each "${reachable_nodes[*]}" node_release_shared_nfs_state "${nfs[state]}" ||
+    warn "The state of the NFS clients could not be moved to the local disk: see the messages above."
+}
+
+# Warns if release_shared_nfs_state has failed. Only a restart of the server helps then.
 report_shared_nfs_state() {
   local node
   local -A nfs
@@ -27,12 +37,44 @@ report_shared_nfs_state() {
   for node in "${reachable_nodes[@]}"; do
     if ! on "$node" node_uses_shared_nfs_state "${nfs[state]}"; then continue; fi
     warn "$node: /var/lib/nfs is still mounted from the shared disk. If Keepalived moves ${nfs[group]} now, two nodes" \
-      "have the disk mounted. Release it soon on $node. Clients then wait for the server and lose their locks:" \
+      "have the disk mounted. Run these commands soon on $node. They restart the server, so clients lose their locks:" \
       "systemctl stop nfs-server rpc-statd rpc_pipefs.target; killall -w rpc.statd; umount -R /var/lib/nfs;" \
       "systemctl start nfs-server"
   done
 }
 
+# Moves the state of the clients to the local disk. Only the helper daemons have files open there, so only they restart.
+# The kernel's server keeps running and keeps all locks. Without the job mode, systemd would stop it with nfs-mountd.
+node_release_shared_nfs_state() { # DIRECTORY
+  local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
+  if ! node_uses_shared_nfs_state "$1"; then return 0; fi
+  for unit in nfs-mountd.service nfsdcld.service; do
+    if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
+  done
+  # An interruption must not leave the daemons stopped.
+  trap '' HUP INT PIPE TERM
+  systemctl stop --job-mode=ignore-dependencies "${units[@]}" || status=1
+  # On Debian the agents start these two programs without systemd.
+  killall --quiet --wait rpc.statd sm-notify || true
+  if mountpoint -q "$pipes" && umount --lazy "$pipes"; then has_pipes=yes; fi
+  if umount /var/lib/nfs; then node_copy_nfs_state "$1" || status=1; else status=1; fi
+  if [[ $has_pipes == yes ]]; then mkdir -p "$pipes" && mount -t rpc_pipefs sunrpc "$pipes" || status=1; fi
+  systemctl start --job-mode=ignore-dependencies "${units[@]}"
+  return "$status"
+}
+
+# Copies the lists of exports and clients to /var/lib/nfs. The files keep their local owners, because rpc.statd runs as
+# the owner of its directory.
+node_copy_nfs_state() { # DIRECTORY
+  local name owner
+  for name in etab rmtab nfsdcld state sm statd; do
+    if [[ ! -e $1/$name || -L $1/$name ]]; then continue; fi
+    owner=$(stat -c %u:%g "/var/lib/nfs/$name" 2>/dev/null) || owner=0:0
+    cp -R --preserve=mode "$1/$name" /var/lib/nfs/ && chown -R "$owner" "/var/lib/nfs/$name" || return 1
+  done
+}
+
+# Undoes node_disable_nfs_server and node_name_nfs_vips.
 node_restore_nfs_server() { # RECORD
   local marker=' # added by kp2pcm for sm-notify$'
   if grep -q "$marker" /etc/hosts; then sed -i "/$marker/d" /etc/hosts; fi

@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { planOf } from '../docs/fixture-plans.ts';
@@ -15,6 +15,8 @@ findmnt() {
   if [[ $1 == --fstab ]]; then grep -s . "$STUB_WORLD/fstab-options"; return; fi
   grep "^$STUB_NODE " "$STUB_WORLD/disk" | cut -d' ' -f2 | grep .
 }
+killall() { :; }
+umount() { [[ ! -e $STUB_WORLD/busy ]] && rm "$1" && mkdir "$1"; }
 exportfs() { answer exports; }
 pgrep() { [[ $* == *rpc.statd ]] && grep . "$STUB_WORLD/statd"; }
 systemctl() { [[ $1 != is-active || ! -e $STUB_WORLD/server-stopped ]] && stand_in systemctl "$@"; }`;
@@ -25,7 +27,7 @@ beforeEach(() => {
   world = new StubWorld(plan);
   // The files of the nodes are in the world.
   for (const script of ['migrate.sh', 'rollback.sh', 'check.sh']) {
-    world.edit(script, /(?<=[ >])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
+    world.edit(script, /(?<=[ >="])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
     world.edit(
       script,
       /(?<=node_(?:disable|restore)_nfs_server\(\) \{).*/g,
@@ -90,14 +92,14 @@ describe('the preflight for an NFS server', () => {
 
 describe('the cutover of an NFS server', () => {
   const takeOver = () => callIn('migrate.sh', 'find_owners; take_over_nfs_server; complete_nfs_nodes');
-  const giveBack = () => callIn('rollback.sh', 'give_back_nfs_server; report_shared_nfs_state');
+  const giveBack = () => callIn('rollback.sh', 'release_shared_nfs_state; give_back_nfs_server; report_shared_nfs_state');
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
 
   it('stops the other servers, never the active one, and prepares the notification of clients', () => {
     expect(takeOver().status).toBe(0);
     expect(world.calls('systemctl').filter(({ words }) => words.includes('disable'))).toHaveLength(3);
     expect(listUnitChanges()).toEqual(
-      ['node2', 'node3'].map((node) => `${node}: systemctl stop nfs-server.service`),
+      ['node2', 'node3'].map((node) => `${node}: systemctl stop nfs-server.service rpc-statd.service`),
     );
     expect(readlinkSync(join(world.folder, 'data/nfsinfo/statd'))).toBe('.');
     expect(world.read('node2/etc/hosts')).toMatch(
@@ -118,11 +120,39 @@ describe('the cutover of an NFS server', () => {
     expect(world.read('node2/etc/hosts')).toBe('127.0.0.1 localhost\n');
   });
 
-  it('is followed by a note until the server uses the shared state, and then by a warning of rollback.sh', () => {
+  /** A link stands in for the mount that the agent makes when it starts the server. */
+  function mountSharedState(): void {
+    const [local, shared] = [join(world.folder, 'node1/var/lib/nfs'), join(world.folder, 'data/nfsinfo')];
+    renameSync(local, shared);
+    symlinkSync(shared, local);
+    world.lay('data/nfsinfo/etab', 'the exports');
+  }
+
+  const helperCalls = ['stop', 'start'].map(
+    (verb) =>
+      `node1: systemctl ${verb} --job-mode=ignore-dependencies rpc-statd.service nfs-mountd.service nfsdcld.service`,
+  );
+
+  it('is followed by a note until the server uses the shared state', () => {
     expect(callIn('check.sh', 'check_nfs_state').output).toContain('pcs resource restart nfs-server');
-    symlinkSync('../node1/var/lib/nfs', join(world.folder, 'data/nfsinfo'));
+    mountSharedState();
     expect(callIn('check.sh', 'check_nfs_state').output).toMatch(/^ok /);
+  });
+
+  it('is undone without a restart of the server after the state has moved to the shared disk', () => {
+    mountSharedState();
+    expect(giveBack()).toMatchObject({ status: 0, output: expect.not.stringContaining('!!') });
+    expect(world.changes()).toEqual(helperCalls);
+    expect(world.read('node1/var/lib/nfs/etab')).toBe('the exports');
+    expect(world.read('node1/var/lib/nfs/sm/client')).toBe('');
+    expect(callIn('check.sh', 'check_nfs_state').output).toMatch(/^note /);
+  });
+
+  it('is undone with a warning, and with all daemons running, if the shared state cannot be unmounted', () => {
+    mountSharedState();
+    world.lay('busy', '');
     expect(giveBack().output).toMatch(/!! node1: .* is still mounted from the shared disk/);
+    expect(world.changes()).toEqual(helperCalls);
   });
 
   it.each([
