@@ -12,16 +12,20 @@ export interface StorageProposal {
 /**
  * Proposes the services for the disks and the NFS server of a group.
  *
- * @param hasServer whether this group gets the NFS server, of which a node has only one
+ * @param hasServer true if this group gets the NFS server. Only one group can, because a node has only one server.
  */
 export function proposeStorage(instance: string, found: FoundStorage, hasServer: boolean): StorageProposal[] {
   const follows = `follows: ${quoteYaml(instance)}`;
   const exportedDisk = found.disks.find((disk) => found.exports.some((entry) => isOnDisk(entry, disk)));
   const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
-  // They come first, so that they are mounted before the server exports them.
+  // The other disks come before the NFS server, so that they are mounted before it exports them.
   const disks = found.disks
     .filter((disk) => disk !== serverDisk)
-    .map((disk) => ({ name: 'disk', remarks: listUnknown(disk), lines: [follows, ...describeDisk(disk)] }));
+    .map((disk) => ({
+      name: 'disk',
+      remarks: describeExampleValues(disk),
+      lines: [follows, ...describeDisk(disk)],
+    }));
   if (!hasServer) return disks;
   const exports = [
     ...new Map(found.exports.map((entry) => [`${entry.directory} ${entry.clients}`, entry])).values(),
@@ -33,7 +37,7 @@ export function proposeStorage(instance: string, found: FoundStorage, hasServer:
   };
   const remarks = [
     ...(serverDisk
-      ? listUnknown(serverDisk)
+      ? describeExampleValues(serverDisk)
       : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
     ...(exports.length > 0
       ? []
@@ -55,7 +59,7 @@ function isOnDisk({ directory }: ExportEntry, { directory: mountPoint }: Partial
   return isSamePath(directory, mountPoint) || directory.startsWith(`${mountPoint?.replace(/\/+$/, '')}/`);
 }
 
-/** A value with a shell variable is not known, and a directory must be absolute. */
+/** Drops the values of a mount that kp2pcm.yaml cannot use: shell variables, the type `auto` and relative directories. */
 function keepKnownValues({ device, directory, type }: Partial<MountEntry>) {
   const keep = (value: string | undefined) => (value === 'auto' || value?.includes('$') ? undefined : value);
   return {
@@ -65,7 +69,7 @@ function keepKnownValues({ device, directory, type }: Partial<MountEntry>) {
   };
 }
 
-function listUnknown(disk: Partial<MountEntry>): string[] {
+function describeExampleValues(disk: Partial<MountEntry>): string[] {
   const unknown = Object.entries(keepKnownValues(disk)).flatMap(([key, value]) =>
     value === undefined ? key : [],
   );
@@ -75,7 +79,7 @@ function listUnknown(disk: Partial<MountEntry>): string[] {
   ];
 }
 
-/** Options that only matter in /etc/fstab. */
+/** The mount options that have a meaning only in /etc/fstab. */
 const bootOptions = /^(?:defaults|auto|noauto|nofail|_netdev|x-.*)$/;
 
 function describeDisk(disk: Partial<MountEntry>): string[] {
@@ -85,7 +89,7 @@ function describeDisk(disk: Partial<MountEntry>): string[] {
   return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
 }
 
-/** Each directory keeps its fsid. A directory without one gets a free number, the same for all its clients. */
+/** Returns the YAML lines of the exports. A directory keeps its fsid, or gets an unused number if it has none. */
 function describeExports(exports: readonly ExportEntry[]): string[] {
   const fsids = new Map<string, string>();
   for (const { directory, options } of exports) {

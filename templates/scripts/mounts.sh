@@ -1,4 +1,4 @@
-# Disks are mounted where the cluster says, and nowhere else: not manually, by fstab, or left by a script.
+# Checks that each disk is mounted on the node where its Filesystem resource runs, and on no other node.
 hooks[place_checks]+=' check_mounts'
 
 check_mounts() {
@@ -23,7 +23,7 @@ check_mounts() {
   done
 }
 
-# A block device also counts at any other directory, such as a bind mount that has been left behind.
+# True if the directory is a mount point, or if the block device is mounted anywhere else, such as by a bind mount.
 node_has_mounted() { # DEVICE DIRECTORY
   mountpoint -q -- "$2" || { [[ $1 == @(/dev/*|UUID=*|LABEL=*) ]] && findmnt --source "$1" >/dev/null; }
 }

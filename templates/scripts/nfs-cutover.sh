@@ -1,9 +1,9 @@
 # Hands the running NFS server to Pacemaker without a restart.
 hooks[as_if]+=' assume_standby_servers_stopped'
 hooks[after_stop]+=' take_over_nfs_server'
-hooks[when_managed]+=' complete_nfs_nodes'
+hooks[when_managed]+=' configure_nfs_nodes'
 
-# The agent has nfs_server_scope since resource-agents 4.10, and pcs refuses a parameter that the agent does not have.
+# True if the installed agent has no parameter nfs_server_scope (resource-agents before 4.10). pcs would refuse it.
 agent_lacks_nfs_scope() {
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/nfsserver
   [[ -e $agent ]] && ! grep -q 'name="nfs_server_scope"' "$agent"
@@ -17,7 +17,8 @@ queue_nfs_server() { # FILE WORD...
   queue pcs -f "$1" "${words[@]}"
 }
 
-# Keepalived's checks may need the server on every node, so the other servers stop only after Keepalived.
+# Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. They really stop only
+# after Keepalived, because its health checks may need the server on every node.
 assume_standby_servers_stopped() {
   local node
   local -A nfs
@@ -43,7 +44,8 @@ take_over_nfs_server() {
   if [[ -n ${nfs[notifier]} ]]; then run on "$active" node_skip_lock_notification "${nfs[notifier]}"; fi
 }
 
-# Only the cluster may start the server from now on. The record tells rollback.sh how the unit was before.
+# Disables the start of the NFS server at boot, and stops it on a standby node. RECORD saves the previous state of the
+# unit for rollback.sh.
 node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ ! -s $2 ]]; then
     systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
@@ -53,7 +55,8 @@ node_disable_nfs_server() { # ACTIVE-NODE RECORD
   if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
-# nfsnotify looks for the clients of NFS 3 in the subdirectory statd. Debian's rpc.statd writes them one level higher.
+# nfsnotify reads the list of NFS 3 clients from the subdirectory statd, but Debian's rpc.statd writes it one level
+# higher. A link makes both paths the same.
 node_link_statd_directory() { # DIRECTORY
   if [[ ! -d /var/lib/nfs/sm || -d /var/lib/nfs/statd/sm || -e $1/statd ]]; then return 0; fi
   mkdir -p "$1"
@@ -68,7 +71,8 @@ node_skip_lock_notification() { # RESOURCE
   install -D -m 644 /dev/stdin "${HA_RSCTMP:-/run/resource-agents}/nfsnotify_$1/rpc.statd_$1.pid" <<<"$pid"
 }
 
-# Clients of NFS 4 reclaim their locks only from a server with the scope that they know. The kernel takes the host name.
+# Clients of NFS 4 reclaim their locks only if the server scope stays the same. The kernel uses the host name as the
+# scope, so this drop-in starts the server with the same host name on every node.
 install_nfs_scope() { # SCOPE
   local start="echo $1 >/proc/sys/kernel/hostname; exec /usr/sbin/rpc.nfsd \$\$RPCNFSDARGS"
   if [[ $1 != +([A-Za-z0-9.-]) ]]; then return 0; fi
@@ -79,8 +83,9 @@ ExecStart=/usr/bin/unshare --uts /bin/sh -c "$start"
 END
 }
 
-# Also after a change of the plan, which may have added a node or a VIP.
-complete_nfs_nodes() {
+# Sets up the server scope and the notification of NFS 3 clients on all nodes. This also runs after a change of the
+# plan, which may have added a node or a VIP.
+configure_nfs_nodes() {
   local sources
   local -A nfs
   read_nfs_plan
@@ -92,7 +97,8 @@ complete_nfs_nodes() {
   if [[ -z ${nfs[state]} ]]; then run on_each "$(list_nfs_nodes)" node_link_statd_directory /var/lib/nfs; fi
 }
 
-# sm-notify refuses to send from an address that has no name. Clients recognise the server by the address alone.
+# Adds each VIP without a host name to /etc/hosts, because sm-notify refuses to send from such an address. Any name
+# works, because clients recognise the server by its address.
 node_name_nfs_vips() { # VIP...
   local vip
   for vip in "$@"; do

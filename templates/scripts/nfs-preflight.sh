@@ -57,7 +57,7 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
   if ! pgrep -x rpc.statd >/dev/null; then
     echo "problem rpc.statd does not run, and the agent nfsserver needs it: systemctl start rpc-statd"
   fi
-  # A line is `DIRECTORY CLIENT(OPTIONS)`.
+  # Each line of `exportfs -s` has the form `DIRECTORY CLIENT(OPTIONS)`.
   while IFS=$' \t()' read -r directory client options; do
     if [[ -n $directory ]]; then live["$directory ${client/#<world>/*}"]=,${options%)},; fi
   done < <(exportfs -s)

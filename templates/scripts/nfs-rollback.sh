@@ -7,7 +7,7 @@ give_back_nfs_server() {
   local -A nfs
   read_nfs_plan
   if [[ -z ${nfs[server]} ]]; then return 0; fi
-  # Keepalived's checks may need the server on every node.
+  # The servers start before Keepalived, because its health checks may need the server on every node.
   run on_each "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
     warn "nfs-server.service has not started on every node where it ran before: systemctl status nfs-server"
   active=$(find_nfs_holder)
@@ -17,8 +17,8 @@ give_back_nfs_server() {
   fi
 }
 
-# The mount at /var/lib/nfs would keep the disk in use after a notify script has unmounted it. The next MASTER would then
-# mount the disk a second time.
+# Removes the agent's mount at /var/lib/nfs. It would keep the shared disk in use after a notify script has unmounted
+# the disk, and the next MASTER would mount the disk a second time.
 release_shared_nfs_state() {
   local node
   local -A nfs

@@ -1,7 +1,7 @@
-# The kernel's NFS server: what all scripts need. A plan has at most one server that moves.
+# Functions for the kernel's NFS server that all scripts need. A plan has at most one NFS server that moves.
 
-# Fills the caller's table `nfs`, which the functions below read. It has the ids of the `server`, its `group`, its
-# `notifier` and its `exports` (words), and the server's `state` directory.
+# Fills the caller's associative array `nfs` from the plan. The keys `server`, `group`, `notifier` and `exports` hold
+# resource IDs. The key `state` holds the shared directory in which the server records its clients.
 read_nfs_plan() {
   local id
   nfs=([server]='' [group]='' [state]='' [notifier]='' [exports]='')
@@ -16,7 +16,7 @@ read_nfs_plan() {
   nfs[exports]=$(list_nfs_members exportfs)
 }
 
-# Prints the members of the server's group that have this agent.
+# Prints the IDs of the resources in the NFS server's group that use this agent.
 list_nfs_members() { # AGENT
   local id
   for id in "${planned_ids[@]}"; do
@@ -25,7 +25,7 @@ list_nfs_members() { # AGENT
   done
 }
 
-# Prints the reachable nodes on which the group may run.
+# Prints the reachable nodes on which the NFS server's group may run.
 list_nfs_nodes() {
   local node
   for node in "${reachable_nodes[@]}"; do
@@ -33,13 +33,13 @@ list_nfs_nodes() {
   done
 }
 
-# Prints the nodes that hold the VIPs of the server.
+# Prints the nodes that hold the VIPs of the NFS server.
 find_nfs_holder() {
   local vips=${plan["members ${nfs[group]}"]:-none}
   echo "${holders[${vips%% *}]:-}"
 }
 
-# The agent mounts the shared state directory at /var/lib/nfs when it starts the server.
+# True if the shared state directory is mounted at /var/lib/nfs. The agent mounts it when it starts the NFS server.
 node_uses_shared_nfs_state() { # DIRECTORY
   [[ /var/lib/nfs -ef $1 ]]
 }

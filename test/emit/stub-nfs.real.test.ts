@@ -9,7 +9,7 @@ import { StubWorld } from './stub-world.ts';
 const plan = planOf('companion/nfs-three-nodes');
 const liveExport = '/data/share  192.0.2.0/24(sync,wdelay,hide,fsid=1,sec=sys,rw)\n';
 
-/** Answers for the programs around NFS. `disk` has a line `NODE DIRECTORY` for each mount of the shared disk. */
+/** Stand-ins for the programs that the NFS functions call. The file `disk` has a line `NODE DIRECTORY` for each mount of the shared disk. */
 const standIns = `
 findmnt() {
   if [[ $1 == --fstab ]]; then grep -s . "$STUB_WORLD/fstab-options"; return; fi
@@ -25,7 +25,7 @@ let world: StubWorld;
 
 beforeEach(() => {
   world = new StubWorld(plan);
-  // The files of the nodes are in the world.
+  // The scripts must use files in the test's directory instead of those of this machine.
   for (const script of ['migrate.sh', 'rollback.sh', 'check.sh']) {
     world.edit(script, /(?<=[ >="])(?:\/etc\/hosts|\/var\/lib\/nfs)(?![\w.-])/g, '$STUB_WORLD/$STUB_NODE$&');
     world.edit(
@@ -91,8 +91,9 @@ describe('the preflight for an NFS server', () => {
 });
 
 describe('the cutover of an NFS server', () => {
-  const takeOver = () => callIn('migrate.sh', 'find_owners; take_over_nfs_server; complete_nfs_nodes');
-  const giveBack = () => callIn('rollback.sh', 'release_shared_nfs_state; give_back_nfs_server; report_shared_nfs_state');
+  const takeOver = () => callIn('migrate.sh', 'find_owners; take_over_nfs_server; configure_nfs_nodes');
+  const giveBack = () =>
+    callIn('rollback.sh', 'release_shared_nfs_state; give_back_nfs_server; report_shared_nfs_state');
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
 
   it('stops the other servers, never the active one, and prepares the notification of clients', () => {
@@ -160,7 +161,7 @@ describe('the cutover of an NFS server', () => {
     ['name="nfs_ip"', false],
   ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
     world.lay('ocf/resource.d/heartbeat/nfsserver', metadata);
-    const commands = 'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_command; complete_nfs_nodes';
+    const commands = 'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_command; configure_nfs_nodes';
     const { output } = callIn('migrate.sh', commands);
     expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
     expect(world.read(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(hasParameter ? undefined : true);

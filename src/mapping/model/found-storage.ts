@@ -36,7 +36,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
   ];
   return {
     scripts,
-    /** Disks that only one node may mount, each once. */
+    /** The disks that the scripts mount, without duplicates and without network or cluster file systems. */
     disks: [
       ...new Map(
         mounts
@@ -47,7 +47,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
     ].reverse(),
     /** The first line that checks, starts or configures an NFS server. */
     nfsLine: nfsLines[0],
-    /** Those of the commands, and those of /etc/exports of the first node that has any. */
+    /** The exports that the scripts create, followed by the entries of the first /etc/exports that is not empty. */
     exports: [
       ...commands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),
       ...(storages.find(({ exports }) => exports.length > 0)?.exports ?? []),
@@ -57,7 +57,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
   };
 }
 
-/** `host:/path` and `//host/share` are network file systems, whatever their type. */
+/** True if only one node may mount this file system. `host:/path` and `//host/share` are network file systems. */
 function isDisk({ device = '', type = '' }: Partial<MountEntry>): boolean {
   return !sharedTypes.test(type) && !/^\/\/|:\//.test(device);
 }

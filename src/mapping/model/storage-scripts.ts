@@ -5,11 +5,11 @@ import { findStorage, isSamePath } from './found-storage.ts';
 import type { MovingGroup } from './moving-group.ts';
 import type { PlacedService } from './placed-service.ts';
 
-/** A notify script that does nothing but the work of the storage services in its group. */
+/** A notify script that the cluster does not need, because storage services of kp2pcm.yaml do all of its work. */
 export interface StorageScript {
   readonly script: NotifyScript;
   readonly group: MovingGroup;
-  /** The names of these services. */
+  /** The names of the services that replace the script. */
   readonly services: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export function filesystemOf({ what }: PlacedService): MountedFilesystem | undef
   return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
 }
 
-/** Finds the notify scripts that `nfs` and `filesystem` of kp2pcm.yaml replace. An unknown command keeps a script. */
+/** Finds the notify scripts that `nfs` and `filesystem` of kp2pcm.yaml replace. A script with any other command stays. */
 export function findStorageScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
