@@ -2,11 +2,11 @@ import { catalogue, useFindings } from '../diagnostics/catalogue.ts';
 import { wrapText } from '../emit/escaped-text.ts';
 import {
   findKeywords,
-  keywordPages,
-  listsKnowing,
+  findListsWithOption,
+  renderKeywordPages,
+  renderOptionPages,
   suggestKeywords,
   suggestOption,
-  tokenPages,
 } from '../emit/keyword-page.ts';
 import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
 
@@ -43,9 +43,9 @@ function explainCode(word: string): CommandResult {
 
 function explainKeyword(word: string): CommandResult {
   const found = findKeywords(word);
-  if (found.length > 0) return printed(keywordPages(found));
-  const lists = listsKnowing(word);
-  if (lists.length > 0) return printed(tokenPages(word, lists));
+  if (found.length > 0) return printed(renderKeywordPages(found));
+  const lists = findListsWithOption(word);
+  if (lists.length > 0) return printed(renderOptionPages(word, lists));
   const [, form] = lineForms.find(([pattern]) => pattern.test(word)) ?? [];
   const [summary, help] = form
     ? [

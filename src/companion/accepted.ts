@@ -12,26 +12,31 @@ export function withAccepted(
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {
   const noted = diagnostics.map((diagnostic): Diagnostic => {
-    const entry = accepted.find((candidate) => isMeant(candidate, diagnostic));
+    const entry = accepted.find((candidate) => matchesWarning(candidate, diagnostic));
     if (!entry) return diagnostic;
     const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
     return { ...diagnostic, severity: 'note', notes: [...diagnostic.notes, note] };
   });
-  const idle = accepted.filter((entry) => !diagnostics.some((diagnostic) => isMeant(entry, diagnostic)));
-  return [...noted, ...idle.map(acceptsNothing)];
+  const idle = accepted.filter(
+    (entry) => !diagnostics.some((diagnostic) => matchesWarning(entry, diagnostic)),
+  );
+  return [...noted, ...idle.map(reportUnusedEntry)];
 }
 
 /** True if one of the `accepted` entries of kp2pcm.yaml matches the message. */
 export function isAccepted(diagnostic: Diagnostic, accepted: readonly AcceptedMessage[] = []): boolean {
-  return accepted.some((entry) => isMeant(entry, diagnostic));
+  return accepted.some((entry) => matchesWarning(entry, diagnostic));
 }
 
-function isMeant({ message, about = '' }: AcceptedMessage, { code, severity, summary }: Diagnostic): boolean {
+function matchesWarning(
+  { message, about = '' }: AcceptedMessage,
+  { code, severity, summary }: Diagnostic,
+): boolean {
   if (severity !== 'warning' || code !== message.value) return false;
   return summary.includes(about) || restoreEarlierSummary(code, summary).includes(about);
 }
 
-function acceptsNothing({ message: { value: code, at }, about }: AcceptedMessage): Diagnostic {
+function reportUnusedEntry({ message: { value: code, at }, about }: AcceptedMessage): Diagnostic {
   const which = about === undefined ? '' : ` about '${about}'`;
   return report(companionFindings.acceptsNothing, {
     summary: `there is no warning ${code}${which} to accept`,

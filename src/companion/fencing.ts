@@ -2,26 +2,26 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { type FenceKind, fenceKinds } from './choices.ts';
 import { parameters } from './parameters.ts';
 import {
-  byKind,
-  byName,
-  choice,
-  entries,
+  acceptItemOrList,
+  chooseShapeByKind,
+  entriesShape,
+  enumShape,
   type Located,
-  list,
-  located,
-  made,
-  mapping,
-  named,
-  needed,
+  listShape,
+  mappingShape,
+  namedObjectsShape,
   nodeName,
-  oneOrMore,
-  optional,
-  optionalList,
+  optionalField,
+  optionalListField,
   type Read,
+  requiredField,
   resourceName,
   type Shape,
-  text,
+  stringShape,
   time,
+  withConversion,
+  withLocation,
+  withSchemaName,
 } from './shape.ts';
 
 export type CompanionFencing =
@@ -51,60 +51,65 @@ export interface FenceLevels {
  * A plug name must not contain spaces, semicolons or colons, because Pacemaker splits its host lists at these
  * characters.
  */
-const plug = text({
+const plug = stringShape({
   takes: 'a name without spaces, `;`, `:` and `\\`',
   pattern: /^[^\s;:\\]+$/,
   numbers: true,
 });
 
-const fencedNodes = byKind<readonly FencedNode[]>({
-  ...oneOrMore(made(located(text(nodeName)), (node): FencedNode => ({ node }))),
-  mapping: entries(nodeName, plug, (node, name) => ({ node, plug: name })),
+const fencedNodes = chooseShapeByKind<readonly FencedNode[]>({
+  ...acceptItemOrList(withConversion(withLocation(stringShape(nodeName)), (node): FencedNode => ({ node }))),
+  mapping: entriesShape(nodeName, plug, (node, name) => ({ node, plug: name })),
 });
 
-const device = mapping(
+const device = mappingShape(
   {
-    kind: optional(choice(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
-    agent: optional(
-      located(text({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ })),
+    kind: optionalField(enumShape(Object.keys(fenceKinds) as FenceKind[]), 'A common kind of device.'),
+    agent: optionalField(
+      withLocation(
+        stringShape({ takes: 'the name of a fence agent', pattern: /^[A-Za-z0-9_][A-Za-z0-9_/:-]*$/ }),
+      ),
       'The name of any other fence agent, such as `fence_apc_snmp`.',
     ),
-    nodes: needed(
+    nodes: requiredField(
       fencedNodes,
       'The node or list of nodes that the device can fence. If the device uses other names, such as plug numbers or VM names, map each node to its name on the device.',
     ),
-    parameters: optionalList(
+    parameters: optionalListField(
       parameters,
       "The agent's parameters. Give a password as a reference to a secret.",
     ),
-    delay: optional(
-      located(time),
+    delay: optionalField(
+      withLocation(time),
       'How long this device waits before it fences. If two nodes lose contact, the node whose device has the delay keeps running.',
     ),
-    monitor: optional(time, 'How often the cluster checks whether the device responds. The default is 60s.'),
+    monitor: optionalField(
+      time,
+      'How often the cluster checks whether the device responds. The default is 60s.',
+    ),
   },
   { oneOf: [['kind', 'agent']] },
 );
 
-const level = byKind(oneOrMore(located(text(resourceName))));
+const level = chooseShapeByKind(acceptItemOrList(withLocation(stringShape(resourceName))));
 
-const levels = entries(nodeName, list(level), (node, all): FenceLevels => ({ node, levels: all }));
+const levels = entriesShape(nodeName, listShape(level), (node, all): FenceLevels => ({ node, levels: all }));
 
-const settings = mapping({
-  devices: needed(
-    byName(resourceName, named('device', 'A fence device', device)),
+const settings = mappingShape({
+  devices: requiredField(
+    namedObjectsShape(resourceName, withSchemaName('device', 'A fence device', device)),
     'The fence devices. Each key is a name of your choice.',
   ),
-  levels: optionalList(
+  levels: optionalListField(
     levels,
     'The devices to try for each node, in order. All devices in a nested list must succeed.',
   ),
 });
 
 /** The shape of the `fencing` key, which is either `none` or a mapping with the fence devices. */
-export const fencing: Shape<CompanionFencing> = byKind<CompanionFencing>({
-  scalar: made(choice(['none']), (_, { at }) => ({ kind: 'none', at })),
-  mapping: made(named('fencing', 'Fencing', settings), (read, { at }) => ({
+export const fencing: Shape<CompanionFencing> = chooseShapeByKind<CompanionFencing>({
+  scalar: withConversion(enumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
+  mapping: withConversion(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({
     kind: 'devices',
     at,
     ...read,

@@ -2,17 +2,17 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { companionFindings } from './findings.ts';
 import {
   anyText,
-  byKind,
-  entries,
+  chooseShapeByKind,
+  entriesShape,
   type Located,
-  made,
-  mapping,
-  named,
-  optional,
+  mappingShape,
+  optionalField,
   parameterName,
   path,
   type Shape,
-  text,
+  stringShape,
+  withConversion,
+  withSchemaName,
 } from './shape.ts';
 
 export interface Parameter {
@@ -37,15 +37,18 @@ export type SecretReference =
 export const secretName =
   /^(?!.*(?:script|file|path)$).*(?:[Pp]ass(?:w|phrase|$|_)|[Pp]wd|[Ss]ecret|(?:^|_)[Tt]oken$|[Aa]pi_?[Kk]ey|private_key|^community$)/;
 
-const secretReference: Shape<SecretReference> = named(
+const secretReference: Shape<SecretReference> = withSchemaName(
   'secretReference',
   'A reference to a secret',
-  made(
-    mapping(
+  withConversion(
+    mappingShape(
       {
-        file: optional(path, 'A file on the node where you run the script. Its first line is the secret.'),
-        environment: optional(
-          text({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
+        file: optionalField(
+          path,
+          'A file on the node where you run the script. Its first line is the secret.',
+        ),
+        environment: optionalField(
+          stringShape({ takes: 'the name of a variable', pattern: /^[A-Za-z_][A-Za-z0-9_]*$/ }),
           'An environment variable that contains the secret when you run the script.',
         ),
       },
@@ -73,15 +76,15 @@ const onlyReference: Shape<Value> = {
   },
 };
 
-function parameterOf({ value: name, at }: Located<string>, value: Value): Parameter {
+function toParameter({ value: name, at }: Located<string>, value: Value): Parameter {
   return { name, value, at };
 }
 
-const textOrReference = byKind<Value>({ scalar: anyText, mapping: secretReference });
+const textOrReference = chooseShapeByKind<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
 /** The shape of an agent's parameters. Secret parameters must be given as references. */
-export const parameters = entries(parameterName, textOrReference, parameterOf, secrets);
+export const parameters = entriesShape(parameterName, textOrReference, toParameter, secrets);
 
 /** The shape of a resource's meta attributes. They never hold secrets. */
-export const metaAttributes = entries(parameterName, anyText, parameterOf);
+export const metaAttributes = entriesShape(parameterName, anyText, toParameter);

@@ -33,13 +33,13 @@ export function isTypographic(text: string): boolean {
 }
 
 /** True if a line contains a typographic quote or space outside its comment, which may explain a syntax error. */
-function hasTypographicSign(line: string): boolean {
+function hasTypographicCharacter(line: string): boolean {
   const text = line.replace(/(?:^|\s)#.*$/, '');
   return [blanks, doubleQuotes, singleQuotes].some((signs) => text.search(signs) >= 0);
 }
 
 /** Reports a typographic quote or space, and suggests the corrected line with any secret masked. */
-function typographicSign(at: Span, text: string): Diagnostic {
+function reportTypographicCharacter(at: Span, text: string): Diagnostic {
   const line = shownCompanion(text)[at.line - 1] ?? '';
   const right = line.replace(blanks, ' ').replace(doubleQuotes, '"').replace(singleQuotes, "'");
   return report(companionFindings.typographic, {
@@ -65,8 +65,8 @@ const maxSyntaxErrors = 5;
 
 /** Parses one YAML document. The value is undefined if the document is empty or has a syntax error. */
 export function readYaml(text: string, file: string): Reported<YamlValue | undefined> {
-  if (text.length > maxCharacters) return refuse('unreadable', `${file} is larger than 256 kB`);
-  if (mayBeDeep(text)) return refuse('notRead', `${file} is nested too deeply`);
+  if (text.length > maxCharacters) return reportError('unreadable', `${file} is larger than 256 kB`);
+  if (mayBeNestedTooDeeply(text)) return reportError('notRead', `${file} is nested too deeply`);
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
@@ -76,26 +76,30 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
     prettyErrors: false,
     uniqueKeys: false,
   });
-  const place = placesIn(file, lines, text);
+  const place = createSpanLookup(file, lines, text);
   const textLines = text.split(/\r\n?|\n/);
   const wrong = document.errors.map((error) => {
-    const found = syntaxError(error, document, place);
-    const isTypographicLine = found.at && hasTypographicSign(textLines[found.at.line - 1] ?? '');
-    return found.at && isTypographicLine ? typographicSign(found.at, text) : found;
+    const found = reportSyntaxError(error, document, place);
+    const isTypographicLine = found.at && hasTypographicCharacter(textLines[found.at.line - 1] ?? '');
+    return found.at && isTypographicLine ? reportTypographicCharacter(found.at, text) : found;
   });
-  if (wrong.length > 0) return { value: undefined, diagnostics: onePerLine(wrong).slice(0, maxSyntaxErrors) };
+  if (wrong.length > 0)
+    return { value: undefined, diagnostics: keepFirstMessagePerLine(wrong).slice(0, maxSyntaxErrors) };
   const { contents } = document;
   // A file that contains only `---` is parsed as an empty scalar.
   if (!contents || (isScalar(contents) && contents.type === 'PLAIN' && contents.source === ''))
     return { value: undefined, diagnostics: [] };
   const converted = new Conversion(place, text);
-  const value = converted.valueOf(contents);
+  const value = converted.convertNode(contents);
   return { value, diagnostics: converted.diagnostics };
 }
 
-function syntaxError({ code, pos }: YAMLError, document: Document, place: PlaceOf): Diagnostic {
+function reportSyntaxError({ code, pos }: YAMLError, document: Document, place: PlaceOf): Diagnostic {
   const finding = code === 'MULTIPLE_DOCS' ? companionFindings.notRead : companionFindings.notYaml;
-  const opened = code === 'MISSING_CHAR' || code === 'BAD_INDENT' ? openAt(document, pos[0]) : undefined;
+  const opened =
+    code === 'MISSING_CHAR' || code === 'BAD_INDENT'
+      ? findOpeningQuoteOrBracket(document, pos[0])
+      : undefined;
   if (opened === undefined) {
     const [summary, help] = syntaxInWords[code] ?? [`this line is not valid YAML (${code})`];
     return report(finding, { summary, at: place(pos[0], pos[1]), help });
@@ -107,7 +111,7 @@ function syntaxError({ code, pos }: YAMLError, document: Document, place: PlaceO
 }
 
 /** Returns the offset of the innermost opening quote or bracket that encloses the given offset. */
-function openAt(document: Document, offset: number): number | undefined {
+function findOpeningQuoteOrBracket(document: Document, offset: number): number | undefined {
   let found: number | undefined;
   visit(document, {
     Node(_key, node) {
@@ -120,7 +124,7 @@ function openAt(document: Document, offset: number): number | undefined {
   return found;
 }
 
-function refuse(finding: 'unreadable' | 'notRead', summary: string): Reported<undefined> {
+function reportError(finding: 'unreadable' | 'notRead', summary: string): Reported<undefined> {
   return { value: undefined, diagnostics: [report(companionFindings[finding], { summary })] };
 }
 
@@ -128,7 +132,7 @@ function refuse(finding: 'unreadable' | 'notRead', summary: string): Reported<un
  * True if the text may be nested too deeply for the parser. This is a quick estimate, so a string with many brackets
  * can also trigger it.
  */
-function mayBeDeep(text: string): boolean {
+function mayBeNestedTooDeeply(text: string): boolean {
   let depth = 0;
   for (const sign of text) {
     if (sign === '[' || sign === '{') depth++;
@@ -138,13 +142,13 @@ function mayBeDeep(text: string): boolean {
   return new RegExp(`^ {${2 * maxDepth}}|(?:[-?:][ \\t]+(?:[&!]\\S*[ \\t]+)*){${maxDepth}}`, 'm').test(text);
 }
 
-function onePerLine(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+function keepFirstMessagePerLine(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...groupedBy(diagnostics, ({ at }) => at?.line).values()].map(([first]) => first);
 }
 
 type PlaceOf = (start: number, end: number) => Span;
 
-function placesIn(file: string, lines: LineCounter, text: string): PlaceOf {
+function createSpanLookup(file: string, lines: LineCounter, text: string): PlaceOf {
   return (start, end) => {
     const from = lines.linePos(Math.min(start, text.length));
     const to = lines.linePos(Math.min(Math.max(end, start), text.length));
@@ -168,37 +172,37 @@ class Conversion {
     this.text = text;
   }
 
-  valueOf(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
+  convertNode(node: ParsedNode | null, fallback?: Span): YamlValue | undefined {
     if (++this.values > maxValues) {
       if (this.values > maxValues + 1) return undefined;
-      const at = node ? this.placeOf(node) : undefined;
-      return this.refuse(at, 'aliases expand to too many values', 'write the values without aliases');
+      const at = node ? this.spanOf(node) : undefined;
+      return this.reportError(at, 'aliases expand to too many values', 'write the values without aliases');
     }
     if (!node) return fallback && { kind: 'scalar', text: '', plain: true, at: fallback };
-    const at = this.placeOf(node);
-    if (isAlias(node)) return this.aliased(node.source, at);
+    const at = this.spanOf(node);
+    if (isAlias(node)) return this.resolveAlias(node.source, at);
     if (node.anchor !== undefined) this.anchors.set(node.anchor, node);
     if (node.tag !== undefined && !/^tag:yaml\.org,2002:(?:str|seq|map)$/.test(node.tag))
-      return this.refuse(at, 'tags are not supported', 'remove the tag');
+      return this.reportError(at, 'tags are not supported', 'remove the tag');
     if (isScalar(node)) {
       const { type, value } = node;
-      this.checkSigns(node, at);
+      this.checkTypographicCharacters(node, at);
       return { kind: 'scalar', text: `${value ?? ''}`, plain: type === 'PLAIN', at };
     }
     this.open.add(node);
-    const made = this.collection(node, at);
+    const made = this.convertCollection(node, at);
     this.open.delete(node);
     return made;
   }
 
-  private collection(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
+  private convertCollection(node: Exclude<ParsedNode, Alias | Scalar>, at: Span): YamlValue {
     if (isSeq<ParsedNode>(node)) {
-      const items = node.items.flatMap((item) => this.valueOf(item, at) ?? []);
+      const items = node.items.flatMap((item) => this.convertNode(item, at) ?? []);
       return { kind: 'list', items, at };
     }
     const entries = new Map<string, YamlEntry>();
     for (const { key, value } of node.items) {
-      const entry = this.entryOf(key, value);
+      const entry = this.convertEntry(key, value);
       if (!entry) continue;
       const first = entries.get(entry.key);
       if (!first) {
@@ -217,45 +221,45 @@ class Conversion {
     return { kind: 'mapping', entries: [...entries.values()], at };
   }
 
-  private entryOf(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
-    const keyAt = this.placeOf(key);
-    if (!isScalar(key)) return this.refuse(keyAt, 'a key must be a string', 'write a word and a colon');
+  private convertEntry(key: ParsedNode, value: ParsedNode | null): YamlEntry | undefined {
+    const keyAt = this.spanOf(key);
+    if (!isScalar(key)) return this.reportError(keyAt, 'a key must be a string', 'write a word and a colon');
     const name = `${key.value ?? ''}`;
-    this.checkSigns(key, keyAt);
+    this.checkTypographicCharacters(key, keyAt);
     if (name === '<<' && key.type === 'PLAIN')
-      return this.refuse(keyAt, 'merge keys (<<) are not supported', 'write the keys here');
-    const read = this.valueOf(value, keyAt);
+      return this.reportError(keyAt, 'merge keys (<<) are not supported', 'write the keys here');
+    const read = this.convertNode(value, keyAt);
     return read && { key: name, keyAt, value: read };
   }
 
-  private checkSigns({ type, value }: Scalar, at: Span): void {
+  private checkTypographicCharacters({ type, value }: Scalar, at: Span): void {
     if (type === 'PLAIN' && isTypographic(`${value ?? ''}`))
-      this.diagnostics.push(typographicSign(at, this.text));
+      this.diagnostics.push(reportTypographicCharacter(at, this.text));
   }
 
-  private aliased(name: string, at: Span): YamlValue | undefined {
+  private resolveAlias(name: string, at: Span): YamlValue | undefined {
     const node = this.anchors.get(name);
     if (!node)
-      return this.refuse(
+      return this.reportError(
         at,
         `the anchor '&${name}' is not defined above this line`,
         'put a string that begins with * in quotes',
       );
     if (this.open.has(node))
-      return this.refuse(
+      return this.reportError(
         at,
         `'*${name}' is inside the value that it refers to`,
         'write the value instead of the alias',
       );
-    return this.valueOf(node, at);
+    return this.convertNode(node, at);
   }
 
-  private refuse(at: Span | undefined, summary: string, help: string): undefined {
+  private reportError(at: Span | undefined, summary: string, help: string): undefined {
     this.diagnostics.push(report(companionFindings.notRead, { summary, at, help }));
     return undefined;
   }
 
-  private placeOf({ range }: ParsedNode): Span {
+  private spanOf({ range }: ParsedNode): Span {
     const [start, end] = range ?? [0, 0, 0];
     return this.place(start, end);
   }

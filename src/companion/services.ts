@@ -1,28 +1,28 @@
 import { metaAttributes, type Parameter, parameters } from './parameters.ts';
 import {
-  byKind,
-  byName,
-  choice,
-  entries,
+  acceptItemOrList,
+  chooseShapeByKind,
+  entriesShape,
+  enumShape,
   instanceName,
+  integerShape,
   type Located,
   line,
-  list,
-  located,
-  made,
-  mapping,
-  named,
-  needed,
-  oneOrMore,
-  optional,
-  optionalList,
+  listShape,
+  mappingShape,
+  namedObjectsShape,
+  optionalField,
+  optionalListField,
   path,
   type Read,
+  requiredField,
   resourceName,
   type Shape,
-  text,
+  stringShape,
   time,
-  wholeNumber,
+  withConversion,
+  withLocation,
+  withSchemaName,
   yes,
 } from './shape.ts';
 
@@ -83,164 +83,167 @@ export interface ServiceOperation {
   readonly checkLevel?: number;
 }
 
-const filesystem = named(
+const filesystem = withSchemaName(
   'filesystem',
   'A file system',
-  mapping({
-    device: needed(line, 'The block device, or another source that mount(8) accepts.'),
-    directory: needed(path, 'The mount point.'),
-    type: needed(line, 'The type of the file system.'),
-    options: optional(line, 'Options of mount(8).'),
+  mappingShape({
+    device: requiredField(line, 'The block device, or another source that mount(8) accepts.'),
+    directory: requiredField(path, 'The mount point.'),
+    type: requiredField(line, 'The type of the file system.'),
+    options: optionalField(line, 'Options of mount(8).'),
   }),
 );
 
-const nfsExport = named(
+const nfsExport = withSchemaName(
   'export',
   'An export',
-  mapping({
-    directory: needed(path, 'The exported directory.'),
-    clients: needed(line, 'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.'),
-    options: optional(line, 'Options of exports(5).'),
-    fsid: optional(
-      located(text({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true })),
+  mappingShape({
+    directory: requiredField(path, 'The exported directory.'),
+    clients: requiredField(line, 'The clients that may mount it, as in exports(5): `10.0.0.0/24`, `*`.'),
+    options: optionalField(line, 'Options of exports(5).'),
+    fsid: optionalField(
+      withLocation(stringShape({ takes: 'a number or a UUID', pattern: /^[0-9A-Fa-f-]+$/, numbers: true })),
       'The ID by which clients recognise the export. It is the same on all nodes. The default is a unique number, usually the position in the list.',
     ),
   }),
 );
 
-const nfs = named(
+const nfs = withSchemaName(
   'nfs',
   'An NFS server',
-  mapping({
-    filesystem: optional(
+  mappingShape({
+    filesystem: optionalField(
       filesystem,
       'The file system to mount before the server starts. Omit this key if the data is on every node.',
     ),
-    state: optional(
+    state: optionalField(
       path,
       'The directory in which the server stores the locks of its clients. The default is `nfsinfo` in the directory of the file system.',
     ),
-    exports: needed(list(nfsExport), 'The exports, in this order.'),
+    exports: requiredField(listShape(nfsExport), 'The exports, in this order.'),
   }),
 );
 
-const ganesha = named(
+const ganesha = withSchemaName(
   'ganesha',
   'An NFS-Ganesha server',
-  mapping({
-    filesystem: optional(
+  mappingShape({
+    filesystem: optionalField(
       filesystem,
       'The file system to mount before the VIPs start. Omit this key if the data is on every node.',
     ),
-    state: optional(
+    state: optionalField(
       path,
       'The directory in which the server records its clients, so that they keep their locks after a failover. The default is `ganesha` in the directory of the file system.',
     ),
   }),
 );
 
-const nginx = named(
+const nginx = withSchemaName(
   'nginx',
   'An nginx server',
-  mapping({
-    configuration: optional(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
-    status: optional(line, 'The URL of a status page, which is checked every 30 s.'),
-    program: optional(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
+  mappingShape({
+    configuration: optionalField(path, 'The configuration file. The default is /etc/nginx/nginx.conf.'),
+    status: optionalField(line, 'The URL of a status page, which is checked every 30 s.'),
+    program: optionalField(path, 'The nginx executable. The default is /usr/sbin/nginx.'),
   }),
 );
 
-const operation = named(
+const operation = withSchemaName(
   'operation',
   'An operation',
-  mapping({
-    interval: optional(time, 'How often a monitor operation runs.'),
-    timeout: optional(time, 'How long the operation may take.'),
-    'on-fail': optional(
-      choice(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
+  mappingShape({
+    interval: optionalField(time, 'How often a monitor operation runs.'),
+    timeout: optionalField(time, 'How long the operation may take.'),
+    'on-fail': optionalField(
+      enumShape(['ignore', 'block', 'stop', 'restart', 'standby', 'fence']),
       'What the cluster does if the operation fails.',
     ),
-    'check-level': optional(
-      wholeNumber(0, 100),
+    'check-level': optionalField(
+      integerShape(0, 100),
       'How thorough the monitor is (OCF_CHECK_LEVEL), if the agent has several levels.',
     ),
   }),
 );
 
-const operationNamed = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
-  made(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
+const defineOperationShape = (name: ServiceOperation['name']): Shape<ServiceOperation> =>
+  withConversion(operation, ({ 'on-fail': onFail, 'check-level': checkLevel, ...times }) => ({
     name,
     ...times,
     ...(onFail && { onFail }),
     ...(checkLevel !== undefined && { checkLevel }),
   }));
 
-const { scalar: oneMonitor, list: monitors } = oneOrMore(operationNamed('monitor'));
+const { scalar: oneMonitor, list: monitors } = acceptItemOrList(defineOperationShape('monitor'));
 
 /** The shape of the `operations` key of a service. */
-const operations: Shape<readonly ServiceOperation[]> = named(
+const operations: Shape<readonly ServiceOperation[]> = withSchemaName(
   'operations',
   'The operations',
-  made(
-    mapping({
-      monitor: optionalList(
-        byKind({ mapping: oneMonitor, list: monitors }),
+  withConversion(
+    mappingShape({
+      monitor: optionalListField(
+        chooseShapeByKind({ mapping: oneMonitor, list: monitors }),
         'One monitor operation, or a list of several with different intervals.',
       ),
-      start: optional(operationNamed('start'), 'The start operation.'),
-      stop: optional(operationNamed('stop'), 'The stop operation.'),
+      start: optionalField(defineOperationShape('start'), 'The start operation.'),
+      stop: optionalField(defineOperationShape('stop'), 'The stop operation.'),
     }),
     ({ monitor, start, stop }) => [...monitor, ...(start ? [start] : []), ...(stop ? [stop] : [])],
   ),
 );
 
-const instance = located(text(instanceName));
-const weight = wholeNumber(1, 253, 'INFINITY');
-const neededAlways = made(instance, (name): NeededBy => ({ instance: name, score: 'INFINITY' }));
+const instance = withLocation(stringShape(instanceName));
+const weight = integerShape(1, 253, 'INFINITY');
+const neededAlways = withConversion(instance, (name): NeededBy => ({ instance: name, score: 'INFINITY' }));
 
-const shape = mapping(
+const shape = mappingShape(
   {
-    follows: optional(
+    follows: optionalField(
       instance,
       'The vrrp_instance or vrrp_sync_group whose VIPs the service moves with. The service becomes a member of their resource group.',
     ),
-    clone: optional(yes, 'The service runs on every node.'),
-    agent: optional(
-      located(
-        text({
+    clone: optionalField(yes, 'The service runs on every node.'),
+    agent: optionalField(
+      withLocation(
+        stringShape({
           takes: 'an agent such as ocf:heartbeat:apache or systemd:httpd',
           pattern: /^[A-Za-z0-9_]+:[A-Za-z0-9_.@:-]+$/,
         }),
       ),
       'The resource agent, with its class.',
     ),
-    nginx: optional(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
-    filesystem: optional(filesystem, 'A file system that is mounted on the node that holds the VIPs.'),
-    nfs: optional(
+    nginx: optionalField(nginx, 'An nginx server, with the agent `ocf:heartbeat:nginx`.'),
+    filesystem: optionalField(filesystem, 'A file system that is mounted on the node that holds the VIPs.'),
+    nfs: optionalField(
       nfs,
       'A kernel NFS server. The file system, the server and the exports start before the VIPs.',
     ),
-    ganesha: optional(
+    ganesha: optionalField(
       ganesha,
       'An NFS-Ganesha server, which starts after the VIPs and stops before them. Its exports are defined in /etc/ganesha/ganesha.conf.',
     ),
-    start: optional(
-      choice(['before', 'after']),
+    start: optionalField(
+      enumShape(['before', 'after']),
       'Whether the service starts before or after the VIPs. The default is `before` for a file system and `after` for other services.',
     ),
-    after: optionalList(
-      byKind(oneOrMore(instance)),
+    after: optionalListField(
+      chooseShapeByKind(acceptItemOrList(instance)),
       'Clones and instances that start before this clone if they start at the same time.',
     ),
-    'needed-by': optionalList(
-      byKind({
-        ...oneOrMore(neededAlways),
-        mapping: entries(instanceName, weight, (name, score): NeededBy => ({ instance: name, score })),
+    'needed-by': optionalListField(
+      chooseShapeByKind({
+        ...acceptItemOrList(neededAlways),
+        mapping: entriesShape(instanceName, weight, (name, score): NeededBy => ({ instance: name, score })),
       }),
       'Instances that may run only on nodes where this clone runs. Alternatively, map each instance to a weight, which is added to the score of every node where the clone runs.',
     ),
-    parameters: optionalList(parameters, "The agent's parameters."),
-    operations: optionalList(operations, 'Intervals and timeouts of the monitor, start and stop operations.'),
-    meta: optionalList(
+    parameters: optionalListField(parameters, "The agent's parameters."),
+    operations: optionalListField(
+      operations,
+      'Intervals and timeouts of the monitor, start and stop operations.',
+    ),
+    meta: optionalListField(
       metaAttributes,
       'Meta attributes of the resource, such as `migration-threshold` or `resource-stickiness`.',
     ),
@@ -259,7 +262,7 @@ const shape = mapping(
   },
 );
 
-const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
+const service = withConversion(shape, (read): Omit<Service, 'name'> | undefined => {
   const { agent, nginx: web, filesystem: disk, nfs: server, ganesha: user } = read;
   const { follows, start, after, 'needed-by': neededBy } = read;
   const what: ServiceKind | undefined =
@@ -275,7 +278,7 @@ const service = made(shape, (read): Omit<Service, 'name'> | undefined => {
 });
 
 /** The shape of the `services` key, which maps user-chosen names to services. */
-export const services: Shape<readonly Service[]> = byName(
+export const services: Shape<readonly Service[]> = namedObjectsShape(
   resourceName,
-  named('service', 'A service', service),
+  withSchemaName('service', 'A service', service),
 );

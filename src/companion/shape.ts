@@ -45,7 +45,7 @@ export interface YamlEntry {
 }
 
 /** Returns the type that YAML's core schema gives to a scalar. */
-function coreType({ text, plain }: YamlScalar): 'text' | 'number' | 'flag' | 'nothing' {
+function detectScalarType({ text, plain }: YamlScalar): 'text' | 'number' | 'flag' | 'nothing' {
   if (!plain) return 'text';
   if (/^(?:~|null|Null|NULL|)$/.test(text)) return 'nothing';
   if (/^(?:true|True|TRUE|false|False|FALSE)$/.test(text)) return 'flag';
@@ -92,7 +92,7 @@ export class Reading {
     this.said = said;
   }
 
-  inside(key: string): Reading {
+  enterKey(key: string): Reading {
     return new Reading(this.path === '' ? key : `${this.path}.${key}`, this.said);
   }
 
@@ -102,14 +102,14 @@ export class Reading {
   }
 
   /** Calls `read` and returns its result, or undefined if `read` reported a message. */
-  ifSound<T>(read: () => T): T | undefined {
+  readIfValid<T>(read: () => T): T | undefined {
     const before = this.said.length;
     const value = read();
     return this.said.length === before ? value : undefined;
   }
 
   /** Reports a value of the wrong type. The message does not quote the value, because it may be a misplaced secret. */
-  wrongKind(value: YamlValue, takes: string): undefined {
+  reportWrongType(value: YamlValue, takes: string): undefined {
     const isEmpty =
       value.kind === 'mapping'
         ? value.entries.length === 0
@@ -125,15 +125,15 @@ export class Reading {
 }
 
 /** Wraps a shape so that its result includes the location of the value in the file. */
-export function located<T>(shape: Shape<T>): Shape<Located<T>> {
-  return made(shape, (value, { at }) => ({ value, at }));
+export function withLocation<T>(shape: Shape<T>): Shape<Located<T>> {
+  return withConversion(shape, (value, { at }) => ({ value, at }));
 }
 
 /**
  * Gives a shape a name. The shape becomes an entry in `$defs` of the JSON Schema and gets its own section in the
  * documentation.
  */
-export function named<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
+export function withSchemaName<T>(name: string, title: string, shape: Shape<T>): Shape<T> {
   return {
     ...shape,
     schema: { $ref: `#/$defs/${name}` },
@@ -142,7 +142,10 @@ export function named<T>(name: string, title: string, shape: Shape<T>): Shape<T>
 }
 
 /** Wraps a shape so that its result is converted by `make` after reading. */
-export function made<T, U>(shape: Shape<T>, make: (read: T, value: YamlValue) => U | undefined): Shape<U> {
+export function withConversion<T, U>(
+  shape: Shape<T>,
+  make: (read: T, value: YamlValue) => U | undefined,
+): Shape<U> {
   return {
     ...shape,
     read(value, reading) {
@@ -162,13 +165,13 @@ interface Pattern {
 }
 
 /** Returns the shape of a string that must match a pattern. */
-export function text({ takes, pattern, numbers }: Pattern): Shape<string> {
+export function stringShape({ takes, pattern, numbers }: Pattern): Shape<string> {
   const written: JsonSchema = { type: 'string', pattern: pattern.source };
   const schema = numbers ? { anyOf: [written, { type: 'integer', minimum: 0 }] } : written;
-  return scalar(takes, schema, (value, reading) => {
-    const type = coreType(value);
-    if (type === 'nothing') return reading.wrongKind(value, takes);
-    if (!pattern.test(value.text)) return wrongText(value, takes, reading);
+  return scalarShape(takes, schema, (value, reading) => {
+    const type = detectScalarType(value);
+    if (type === 'nothing') return reading.reportWrongType(value, takes);
+    if (!pattern.test(value.text)) return reportInvalidValue(value, takes, reading);
     if (type === 'text' || (numbers && /^\d+$/.test(value.text))) return value.text;
     return reading.report(companionFindings.wrongValue, {
       summary: `${reading.path} takes ${takes}, but YAML does not read ${value.text} as a string without quotes`,
@@ -182,31 +185,38 @@ export function text({ takes, pattern, numbers }: Pattern): Shape<string> {
  * The shape of any non-empty scalar, returned as its original text. It is used for agent parameters, which are always
  * strings.
  */
-export const anyText: Shape<string> = scalar(
+export const anyText: Shape<string> = scalarShape(
   'a single value',
   { type: ['string', 'number', 'boolean'] },
   (value, reading) =>
-    coreType(value) === 'nothing' ? reading.wrongKind(value, 'a single value') : value.text,
+    detectScalarType(value) === 'nothing' ? reading.reportWrongType(value, 'a single value') : value.text,
 );
 
-export function choice<const T extends string>(words: readonly T[]): Shape<T> {
+export function enumShape<const T extends string>(words: readonly T[]): Shape<T> {
   const takes = `one of ${words.join(', ')}`;
-  return scalar(takes, { enum: words }, (value, reading) => {
+  return scalarShape(takes, { enum: words }, (value, reading) => {
     const found = words.find((word) => word === value.text);
     if (found !== undefined) return found;
-    if (coreType(value) === 'nothing') return reading.wrongKind(value, takes);
+    if (detectScalarType(value) === 'nothing') return reading.reportWrongType(value, takes);
     const near = similarWord(value.text, words);
-    return wrongText(value, takes, reading, near === undefined ? undefined : `did you mean '${near}'?`);
+    return reportInvalidValue(
+      value,
+      takes,
+      reading,
+      near === undefined ? undefined : `did you mean '${near}'?`,
+    );
   });
 }
 
 /** The shape of a flag that accepts only `true`. To turn the flag off, the user omits the key. */
-export const yes: Shape<true> = scalar('true', { const: true }, (value, reading) =>
-  coreType(value) === 'flag' && /^true$/i.test(value.text) ? true : wrongText(value, 'true', reading),
+export const yes: Shape<true> = scalarShape('true', { const: true }, (value, reading) =>
+  detectScalarType(value) === 'flag' && /^true$/i.test(value.text)
+    ? true
+    : reportInvalidValue(value, 'true', reading),
 );
 
 /** Returns the shape of an integer in a range. If `word` is given, such as INFINITY, that word is accepted too. */
-export function wholeNumber<const Word extends string = never>(
+export function integerShape<const Word extends string = never>(
   minimum: number,
   maximum: number,
   word?: Word,
@@ -214,18 +224,18 @@ export function wholeNumber<const Word extends string = never>(
   const number = `a whole number from ${minimum} to ${maximum}`;
   const schema = { type: 'integer', minimum, maximum };
   const takes = word === undefined ? number : `${number}, or ${word}`;
-  return scalar(
+  return scalarShape(
     takes,
     word === undefined ? schema : { anyOf: [{ const: word }, schema] },
     (value, reading) => {
       if (value.text === word) return word;
       const found = /^-?\d{1,15}$/.test(value.text) && value.plain ? Number(value.text) : Number.NaN;
-      return found >= minimum && found <= maximum ? found : wrongText(value, number, reading);
+      return found >= minimum && found <= maximum ? found : reportInvalidValue(value, number, reading);
     },
   );
 }
 
-function scalar<T>(
+function scalarShape<T>(
   takes: string,
   schema: JsonSchema,
   read: (value: YamlScalar, reading: Reading) => T | undefined,
@@ -235,11 +245,11 @@ function scalar<T>(
     schema,
     parts: {},
     read: (value: YamlValue, reading) =>
-      value.kind === 'scalar' ? read(value, reading) : reading.wrongKind(value, takes),
+      value.kind === 'scalar' ? read(value, reading) : reading.reportWrongType(value, takes),
   };
 }
 
-function wrongText(
+function reportInvalidValue(
   { text: found, at }: YamlScalar,
   takes: string,
   reading: Reading,
@@ -273,35 +283,35 @@ export const nodeName = {
 export const instanceName = { takes: 'the name of an instance', pattern: /^\S(?:[\s\S]*\S)?$/ };
 
 /** The shape of a duration in Pacemaker's units. A number without a unit means seconds. */
-export const time = text({
+export const time = stringShape({
   takes: 'a time such as 10s, 500ms or 2min',
   pattern: /^\d{1,9}(?:us|ms|s|sec|m|min|h|hr)?$/,
   numbers: true,
 });
 
-export const path = text({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
+export const path = stringShape({ takes: 'an absolute path', pattern: /^\/[^\r\n]*$/ });
 
 /** The shape of a non-empty string without line breaks. */
-export const line = text({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
+export const line = stringShape({ takes: 'a single line of text', pattern: /^[^\r\n]+$/ });
 
 /** Returns the shape of a list that has at least one item. */
-export function list<T>(item: Shape<T>): Shape<readonly T[]> {
+export function listShape<T>(item: Shape<T>): Shape<readonly T[]> {
   const takes = 'a list';
   return {
     takes,
     schema: { type: 'array', items: item.schema, minItems: 1 },
     parts: item.parts,
     read(value, reading) {
-      if (value.kind !== 'list') return reading.wrongKind(value, takes);
+      if (value.kind !== 'list') return reading.reportWrongType(value, takes);
       if (value.items.length === 0)
         return reading.report(companionFindings.wrongValue, {
           summary: `${reading.path} is an empty list`,
           at: value.at,
           help: 'remove the key, or add an item',
         });
-      return reading.ifSound(() =>
+      return reading.readIfValid(() =>
         value.items
-          .map((entry, index) => item.read(entry, reading.inside(`${index + 1}`)))
+          .map((entry, index) => item.read(entry, reading.enterKey(`${index + 1}`)))
           .filter((read) => read !== undefined),
       );
     },
@@ -312,7 +322,7 @@ export function list<T>(item: Shape<T>): Shape<readonly T[]> {
  * Returns the shape of a mapping whose keys the user chooses. All values have the same shape, except for keys that
  * match `special.pattern`. `entryOf` combines a key and its value into one entry of the result.
  */
-export function entries<T, Entry>(
+export function entriesShape<T, Entry>(
   name: Pattern,
   shape: Shape<T>,
   entryOf: (name: Located<string>, value: T) => Entry,
@@ -330,7 +340,8 @@ export function entries<T, Entry>(
     },
     parts: { ...shape.parts, ...special?.shape.parts },
     read(value, reading) {
-      if (value.kind !== 'mapping' || value.entries.length === 0) return reading.wrongKind(value, takes);
+      if (value.kind !== 'mapping' || value.entries.length === 0)
+        return reading.reportWrongType(value, takes);
       const readEntry = ({ key, keyAt: at, value: inner }: YamlEntry) => {
         if (!name.pattern.test(key))
           return reading.report(companionFindings.wrongValue, {
@@ -338,10 +349,10 @@ export function entries<T, Entry>(
             at,
           });
         const own = special?.pattern.test(key) ? special.shape : shape;
-        const read = own.read(inner, reading.inside(key));
+        const read = own.read(inner, reading.enterKey(key));
         return read === undefined ? undefined : entryOf({ value: key, at }, read);
       };
-      return reading.ifSound(() => value.entries.map(readEntry).filter((read) => read !== undefined));
+      return reading.readIfValid(() => value.entries.map(readEntry).filter((read) => read !== undefined));
     },
   };
 }
@@ -350,8 +361,11 @@ export function entries<T, Entry>(
  * Returns the shape of a mapping from user-chosen names to objects. Each resulting object gets its key as the field
  * `name`.
  */
-export function byName<T>(name: Pattern, shape: Shape<T>): Shape<readonly ({ name: Located<string> } & T)[]> {
-  return entries(name, shape, (key, value) => ({ name: key, ...value }));
+export function namedObjectsShape<T>(
+  name: Pattern,
+  shape: Shape<T>,
+): Shape<readonly ({ name: Located<string> } & T)[]> {
+  return entriesShape(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
 /** The definition of one fixed key of a mapping. */
@@ -364,16 +378,16 @@ interface Field<T, Sure extends boolean = boolean> {
   readonly what: string;
 }
 
-export function needed<T>(shape: Shape<T>, what: string): Field<T, true> {
+export function requiredField<T>(shape: Shape<T>, what: string): Field<T, true> {
   return { shape, sure: true, what };
 }
 
-export function optional<T>(shape: Shape<T>, what: string): Field<T, false> {
+export function optionalField<T>(shape: Shape<T>, what: string): Field<T, false> {
   return { shape, sure: false, what };
 }
 
 /** Defines an optional key whose value defaults to an empty list. */
-export function optionalList<T>(shape: Shape<readonly T[]>, what: string): Field<readonly T[], true> {
+export function optionalListField<T>(shape: Shape<readonly T[]>, what: string): Field<readonly T[], true> {
   return { shape, sure: true, otherwise: [], what };
 }
 
@@ -395,20 +409,20 @@ interface KeyRules {
 }
 
 /** Returns the shape of a mapping with fixed keys, each of which has its own shape. */
-export function mapping<const F extends Fields>(fields: F, rules: KeyRules = {}): Shape<ReadFields<F>> {
+export function mappingShape<const F extends Fields>(fields: F, rules: KeyRules = {}): Shape<ReadFields<F>> {
   const takes = 'a mapping';
   const known = Object.entries(fields);
   return {
     takes,
-    schema: mappingSchema(known, rules),
+    schema: buildMappingSchema(known, rules),
     parts: Object.assign({}, ...known.map(([, { shape }]) => shape.parts)),
     read(value, reading) {
-      if (value.kind !== 'mapping') return reading.wrongKind(value, takes);
-      return reading.ifSound(() => {
+      if (value.kind !== 'mapping') return reading.reportWrongType(value, takes);
+      return reading.readIfValid(() => {
         checkKeys(value, Object.keys(fields), rules, reading);
         const read = known.map(([key, { shape, sure, otherwise }]) => {
           const entry = value.entries.find((candidate) => candidate.key === key);
-          if (entry) return [key, shape.read(entry.value, reading.inside(key))] as const;
+          if (entry) return [key, shape.read(entry.value, reading.enterKey(key))] as const;
           if (sure && !otherwise)
             reading.report(companionFindings.keysDoNotFit, {
               summary: `${reading.path || 'the file'} lacks the required key '${key}'`,
@@ -438,19 +452,20 @@ function checkKeys(value: YamlMapping, known: readonly string[], rules: KeyRules
     });
   }
   const present = new Map(value.entries.map(({ key, keyAt }) => [key, keyAt]));
-  const say = (summary: string, key = '') =>
+  const reportKeyConflict = (summary: string, key = '') =>
     reading.report(companionFindings.keysDoNotFit, { summary, at: present.get(key) ?? value.at });
   for (const keys of rules.oneOf ?? []) {
     const found = keys.filter((key) => present.has(key));
-    if (found.length === 0) say(`${reading.path} needs one of ${keys.join(', ')}`);
-    if (found.length > 1) say(`${found.join(' and ')} cannot be used together: choose one`, found[1]);
+    if (found.length === 0) reportKeyConflict(`${reading.path} needs one of ${keys.join(', ')}`);
+    if (found.length > 1)
+      reportKeyConflict(`${found.join(' and ')} cannot be used together: choose one`, found[1]);
   }
   for (const [key, others] of Object.entries(rules.excludes ?? {}))
     for (const other of others.filter((name) => present.has(key) && present.has(name)))
-      say(`'${other}' cannot be used with '${key}'`, other);
+      reportKeyConflict(`'${other}' cannot be used with '${key}'`, other);
 }
 
-function mappingSchema(
+function buildMappingSchema(
   known: readonly (readonly [string, Fields[string]])[],
   { oneOf = [], excludes = {} }: KeyRules,
 ): JsonSchema {
@@ -475,7 +490,7 @@ function mappingSchema(
 /**
  * Returns a shape that picks one of the given shapes, depending on whether the value is a scalar, a list or a mapping.
  */
-export function byKind<T>(shapes: {
+export function chooseShapeByKind<T>(shapes: {
   readonly scalar?: Shape<T>;
   readonly list?: Shape<T>;
   readonly mapping?: Shape<T>;
@@ -488,12 +503,12 @@ export function byKind<T>(shapes: {
     parts: Object.assign({}, ...all.map(({ parts }) => parts)),
     read(value, reading) {
       const shape = shapes[value.kind];
-      return shape ? shape.read(value, reading) : reading.wrongKind(value, takes);
+      return shape ? shape.read(value, reading) : reading.reportWrongType(value, takes);
     },
   };
 }
 
 /** Returns the alternatives for `chooseShapeByKind` that accept either a single item or a list of items. */
-export function oneOrMore<T>(item: Shape<T>) {
-  return { scalar: made(item, (single): readonly T[] => [single]), list: list(item) };
+export function acceptItemOrList<T>(item: Shape<T>) {
+  return { scalar: withConversion(item, (single): readonly T[] => [single]), list: listShape(item) };
 }

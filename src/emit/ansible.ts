@@ -1,12 +1,12 @@
 import { contentsOf } from '../plan/contents.ts';
-import { linkTimers } from '../plan/failover-time.ts';
+import { computeLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
-import { ruleInWords, scoreOption } from './cib.ts';
-import { whyLine } from './command-words.ts';
+import { formatRuleCondition, scoreOptionOf } from './cib.ts';
+import { formatReasonWithSource } from './command-words.ts';
 import { corosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
 import { needsForce } from './forced-property.ts';
-import { targetHead } from './target-head.ts';
+import { renderHeaderComment } from './target-head.ts';
 
 const how = [
   'These are variables for the Ansible role ha_cluster (fedora.linux_system_roles.ha_cluster). The role supports RHEL 8.3 and later, its derivatives, Fedora and SLES. It does not support Debian or Ubuntu. The role replaces the whole cluster configuration and starts the cluster, which activates the VIPs. To run the role while Keepalived still holds the VIPs, add the property maintenance-mode with the value true.',
@@ -26,10 +26,10 @@ interface Fields {
 type Values = Readonly<Record<string, string>>;
 
 /** Renders ha_cluster.yml, which describes the cluster as variables for the Ansible role ha_cluster. */
-export function ansibleVariables(plan: Plan): string {
+export function renderAnsibleVariables(plan: Plan): string {
   const names = plan.nodes.map(({ name }) => name).join(', ');
   const isIncomplete = contentsOf(plan).primitives.some(({ attributesOnNodes }) => attributesOnNodes);
-  const head = targetHead(plan, [
+  const head = renderHeaderComment(plan, [
     ...how,
     ...(isIncomplete
       ? ['NOT COMPLETE: the role does not support parameters that differ between nodes. See LEFT OUT below.']
@@ -37,8 +37,8 @@ export function ansibleVariables(plan: Plan): string {
     ...plan.properties.filter(needsForce).map(explainRefusedProperty),
     `Run the play on the nodes of the cluster: ${names}.`,
   ]);
-  const variables = Object.entries(variablesOf(plan))
-    .map(([name, value]) => field(`ha_cluster_${name}`, value).join('\n'))
+  const variables = Object.entries(buildRoleVariables(plan))
+    .map(([name, value]) => renderYamlField(`ha_cluster_${name}`, value).join('\n'))
     .filter((text) => text !== '');
   return `${head.map((line) => `# ${line}`.trimEnd()).join('\n')}\n---\n${variables.join('\n\n')}\n`;
 }
@@ -53,64 +53,64 @@ function explainRefusedProperty({ name, value, origin }: Property): string {
 
 const cloudAgent = /^stonith:fence_(?:aws|azure_arm|gce)$/;
 
-function variablesOf(plan: Plan): Fields {
+function buildRoleVariables(plan: Plan): Fields {
   const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const { primitives, groups, clones } = contentsOf(plan);
   const accepted = properties.filter((property) => !needsForce(property));
   const linkCount = Math.max(1, corosyncLinks(plan.nodes));
-  const timers = pairs(linkTimers(cluster.tokenMs, linkCount));
+  const timers = toNameValuePairs(computeLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
     // By default, the role does not install the fence agents for cloud providers.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
-    node_options: nodeOptions(plan),
+    node_options: buildNodeOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
-    totem: { options: pairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
-    cluster_properties: attributes(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
-    resource_primitives: primitives.map(primitive),
+    totem: { options: toNameValuePairs({ token: `${cluster.tokenMs}`, token_coefficient: '0' }) },
+    cluster_properties: toAttributeSets(Object.fromEntries(accepted.map(({ name, value }) => [name, value]))),
+    resource_primitives: primitives.map(convertPrimitive),
     resource_groups: groups.map(({ id, members, meta, origin }) =>
-      explained(origin, {
+      addOriginComment(origin, {
         id,
         resource_ids: [...members],
-        meta_attrs: attributes(meta),
+        meta_attrs: toAttributeSets(meta),
       }),
     ),
     // No clone ID is given, because the default ID of pcs is the one that the plan uses.
     resource_clones: clones.map(({ of, meta, origin }) =>
-      explained(origin, { resource_id: of, meta_attrs: attributes(meta) }),
+      addOriginComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
-    constraints_location: constraints.map(location),
+    constraints_location: constraints.map(convertLocationConstraint),
     constraints_colocation: colocations.map(({ id, resource, with: leader, score, origin }) =>
-      explained(origin, {
+      addOriginComment(origin, {
         resource_follower: { id: resource },
         resource_leader: { id: leader },
         id,
-        options: pairs({ score: `${score}` }),
+        options: toNameValuePairs({ score: `${score}` }),
       }),
     ),
     constraints_order: orders.map((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
-      return explained(origin, {
+      return addOriginComment(origin, {
         resource_first: { id: first, action },
         resource_then: { id: second, action: secondAction },
         id,
-        options: pairs({ kind: strength, ...(!symmetrical && { symmetrical: 'false' }) }),
+        options: toNameValuePairs({ kind: strength, ...(!symmetrical && { symmetrical: 'false' }) }),
       });
     }),
     stonith_levels: fencingLevels.map(({ level, node, devices, origin }) =>
-      explained(origin, {
+      addOriginComment(origin, {
         level: `${level}`,
         target: node,
         resource_ids: [...devices],
       }),
     ),
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
-      explained(origin, {
+      addOriginComment(origin, {
         id,
         // The role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
         path,
-        instance_attrs: attributes(options),
+        instance_attrs: toAttributeSets(options),
         recipients: recipients.map(({ value, id: recipient }) => ({
           value,
           id: recipient,
@@ -121,15 +121,15 @@ function variablesOf(plan: Plan): Fields {
   };
 }
 
-function explained(origin: Origin, fields: Fields): Fields {
-  return { '#': whyLine(origin), ...fields };
+function addOriginComment(origin: Origin, fields: Fields): Fields {
+  return { '#': formatReasonWithSource(origin), ...fields };
 }
 
 /**
  * Returns the node addresses for the role. If any node has no known address, the list is empty and the role uses the
  * node names.
  */
-function nodeOptions({ nodes }: Plan): Fields[] {
+function buildNodeOptions({ nodes }: Plan): Fields[] {
   const links = corosyncLinks(nodes);
   if (links === 0) return [];
   return nodes.map(({ name, addresses, variable }) => ({
@@ -144,7 +144,7 @@ function nodeOptions({ nodes }: Plan): Fields[] {
  * Converts a primitive into role variables. The role takes missing operations from the agent's metadata, just as pcs
  * does.
  */
-function primitive(resource: Primitive): Fields {
+function convertPrimitive(resource: Primitive): Fields {
   const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
   // The role has only one set of parameters per resource. A parameter that differs between nodes is omitted, because
   // any single value would be wrong on some node.
@@ -155,22 +155,22 @@ function primitive(resource: Primitive): Fields {
     ? `. LEFT OUT, because the role does not support parameters that differ between nodes: ${Object.keys(first.attributes).join(', ')}`
     : '';
   return {
-    '#': `${whyLine(origin)}${leftOut}`,
+    '#': `${formatReasonWithSource(origin)}${leftOut}`,
     id,
     agent,
-    instance_attrs: attributes(shared),
-    meta_attrs: attributes(meta),
-    operations: operations.map(({ name, options }) => ({ action: name, attrs: pairs(options) })),
+    instance_attrs: toAttributeSets(shared),
+    meta_attrs: toAttributeSets(meta),
+    operations: operations.map(({ name, options }) => ({ action: name, attrs: toNameValuePairs(options) })),
   };
 }
 
-function location(constraint: Constraint): Fields {
+function convertLocationConstraint(constraint: Constraint): Fields {
   const { id, resource, kind, node, origin } = constraint;
-  return explained(origin, {
+  return addOriginComment(origin, {
     resource: { id: resource },
-    ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: ruleInWords(constraint) }),
+    ...(kind === 'prefers' || kind === 'avoids' ? { node } : { rule: formatRuleCondition(constraint) }),
     id,
-    options: pairs(scoreOption(constraint)),
+    options: toNameValuePairs(scoreOptionOf(constraint)),
   });
 }
 
@@ -178,26 +178,27 @@ function location(constraint: Constraint): Fields {
  * Wraps name-value pairs in the structure that the role expects: a list of attribute sets, of which it reads only the
  * first.
  */
-function attributes(values: Values): Fields[] {
-  return Object.keys(values).length > 0 ? [{ attrs: pairs(values) }] : [];
+function toAttributeSets(values: Values): Fields[] {
+  return Object.keys(values).length > 0 ? [{ attrs: toNameValuePairs(values) }] : [];
 }
 
-function pairs(values: Values): Fields[] {
+function toNameValuePairs(values: Values): Fields[] {
   return Object.entries(values).map(([name, value]) => ({ name, value }));
 }
 
-function field(name: string, value: Value): string[] {
+function renderYamlField(name: string, value: Value): string[] {
   if (typeof value === 'string') return [`${name}: ${quoteForAnsible(value)}`];
-  const inside = block(value);
+  const inside = renderYamlBlock(value);
   return inside.length > 0 ? [`${name}:`, ...inside.map((line) => `  ${line}`)] : [];
 }
 
-function block(value: Item[] | Fields): string[] {
-  if (!Array.isArray(value)) return Object.entries(value).flatMap(([name, inner]) => field(name, inner));
+function renderYamlBlock(value: Item[] | Fields): string[] {
+  if (!Array.isArray(value))
+    return Object.entries(value).flatMap(([name, inner]) => renderYamlField(name, inner));
   return value.flatMap((item) => {
     if (typeof item === 'string') return [`- ${quoteForAnsible(item)}`];
     const { '#': comment, ...fields } = Array.isArray(item) ? {} : item;
-    const lines = block(Array.isArray(item) ? item : fields).map((line, index) =>
+    const lines = renderYamlBlock(Array.isArray(item) ? item : fields).map((line, index) =>
       index === 0 ? `- ${line}` : `  ${line}`,
     );
     return comment === undefined ? lines : [`# ${comment}`, ...lines];

@@ -27,34 +27,36 @@ export function formatPart(name: PartName): string {
  * text that migrate.sh lacks, and copies the shared text from migrate.sh itself at run time.
  * @param shared the parts that migrate.sh contains
  */
-export function carryScript({ name, page, parts }: Script, shared: readonly PartName[]): string {
+export function embedScript({ name, page, parts }: Script, shared: readonly PartName[]): string {
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
   // A piece is either literal text or a list of shared part names. Adjacent pieces of the same kind are merged into one
   // command.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
-  const add = (piece: string | PartName[]) => {
+  const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);
     if (typeof last === 'string' && typeof piece === 'string') pieces[pieces.length - 1] = last + piece;
     else if (Array.isArray(last) && Array.isArray(piece)) last.push(...piece);
     else pieces.push(piece);
   };
-  for (const part of parts) add(shared.includes(part) ? [part] : formatPart(part));
-  add(lastLines);
+  for (const part of parts) appendPiece(shared.includes(part) ? [part] : formatPart(part));
+  appendPiece(lastLines);
   const commands = [
-    printText(page.slice(0, sharedFrom)),
+    renderPrintTextCommand(page.slice(0, sharedFrom)),
     `  print_shared_page ${lineNumber}\n`,
-    ...pieces.map((piece) => (typeof piece === 'string' ? printText(piece) : printParts(piece))),
+    ...pieces.map((piece) =>
+      typeof piece === 'string' ? renderPrintTextCommand(piece) : renderPrintPartsCommand(piece),
+    ),
   ];
   const body = `print_${name.replace('.sh', '')}_script() {\n${commands.join('')}}\n`;
   return formatSection(`text of ${name}`, body);
 }
 
-function printText(text: string): string {
+function renderPrintTextCommand(text: string): string {
   return `  cat <<'KP2PCM_END_OF_FILE'\n${text}KP2PCM_END_OF_FILE\n`;
 }
 
-function printParts(names: readonly PartName[]): string {
+function renderPrintPartsCommand(names: readonly PartName[]): string {
   return `  print_parts ${names.join(' ')}\n`;
 }

@@ -11,15 +11,15 @@ import type {
 } from '../plan/plan.ts';
 import { commentXml, quoteXml } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
-import { whyLine } from './command-words.ts';
-import { targetHead } from './target-head.ts';
+import { formatReasonWithSource } from './command-words.ts';
+import { renderHeaderComment } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
 /**
  * Returns the score option of a location constraint: either `score` with a fixed value, or `score-attribute` with an
  * attribute name.
  */
-export function scoreOption(constraint: Constraint): Readonly<Record<string, string>> {
+export function scoreOptionOf(constraint: Constraint): Readonly<Record<string, string>> {
   if (constraint.kind === 'score-attribute') return { 'score-attribute': constraint.attribute };
   return { score: constraint.kind === 'avoids' ? '-INFINITY' : `${constraint.score}` };
 }
@@ -39,7 +39,7 @@ function comparisonsOf(
 }
 
 /** Returns the condition of a location rule as pcs arguments, without the restriction to a single node. */
-export function ruleCondition(rule: AttributeRule): string[] {
+export function buildRuleCondition(rule: AttributeRule): string[] {
   const compared = comparisonsOf(rule);
   const words = compared.flatMap(({ attribute, operation, value }) =>
     value === undefined ? ['or', operation, attribute] : ['or', attribute, operation, value],
@@ -48,9 +48,9 @@ export function ruleCondition(rule: AttributeRule): string[] {
 }
 
 /** Returns the whole condition of a location rule as one string, including the restriction to a single node. */
-export function ruleInWords(rule: AttributeRule): string {
+export function formatRuleCondition(rule: AttributeRule): string {
   const there = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
-  return [...ruleCondition(rule), ...there].join(' ');
+  return [...buildRuleCondition(rule), ...there].join(' ');
 }
 
 /**
@@ -70,7 +70,7 @@ const advertisedTimeouts: Readonly<Record<string, string>> = {
  * Returns all operations that a primitive will have in the cluster: those of the plan, plus the defaults from the
  * agent's metadata.
  */
-export function allOperations({ agent, operations }: Primitive): Operation[] {
+export function listOperationsWithDefaults({ agent, operations }: Primitive): Operation[] {
   const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
   const advertised = timeout !== undefined && [
     { name: 'monitor', options: { interval: '10s', timeout } },
@@ -109,16 +109,16 @@ const how = [
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
 export function cibXml(plan: Plan): string {
-  const head = targetHead(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
+  const head = renderHeaderComment(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
   const states = plan.nodes.flatMap(({ name }, index) =>
-    element('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
+    renderElement('node_state', { id: `${index + 1}`, uname: name, in_ccm: 'true', crmd: 'online' }),
   );
   return [
     '<?xml version="1.0" encoding="utf-8"?>',
     commentXml(head.join('\n').trim()),
     `<cib crm_feature_set="${featureSet}" validate-with="${schema}" epoch="1" num_updates="0" admin_epoch="0">`,
-    ...indent([...configurationXml(plan), ...element('status', {}, states)]),
+    ...indentLines([...configurationXml(plan), ...renderElement('status', {}, states)]),
     '</cib>',
     '',
   ].join('\n');
@@ -132,54 +132,65 @@ export function configurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
   const options = 'cib-bootstrap-options';
-  const resources = contentsOf(plan).outermost.flatMap((resource) => resourceXml(resource, plan));
+  const resources = contentsOf(plan).outermost.flatMap((resource) => renderResourceXml(resource, plan));
   const topology = fencingLevels.flatMap(({ id, node, level, devices, origin }) => [
-    why(origin),
-    ...element('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
+    renderOriginComment(origin),
+    ...renderElement('fencing-level', { id, target: node, index: `${level}`, devices: devices.join(',') }),
   ]);
-  const alerting = alerts.flatMap((alert) => [why(alert.origin), ...alertXml(alert)]);
-  return element('configuration', {}, [
-    ...element('crm_config', {}, [
+  const alerting = alerts.flatMap((alert) => [renderOriginComment(alert.origin), ...renderAlertXml(alert)]);
+  return renderElement('configuration', {}, [
+    ...renderElement('crm_config', {}, [
       ...properties.map(({ name, origin }) => commentXml(visibleLine(`${name}: ${origin.why}`))),
-      ...listXml('cluster_property_set', pairsXml(options, settings), { id: options }),
+      ...renderElementUnlessEmpty('cluster_property_set', renderNameValuePairsXml(options, settings), {
+        id: options,
+      }),
     ]),
-    ...element('nodes', {}, nodesXml(plan)),
-    ...element('resources', {}, resources),
-    ...element('constraints', {}, [
-      ...plan.constraints.flatMap((constraint) => [why(constraint.origin), ...locationXml(constraint)]),
-      ...relationsXml(plan),
+    ...renderElement('nodes', {}, renderNodesXml(plan)),
+    ...renderElement('resources', {}, resources),
+    ...renderElement('constraints', {}, [
+      ...plan.constraints.flatMap((constraint) => [
+        renderOriginComment(constraint.origin),
+        ...renderLocationXml(constraint),
+      ]),
+      ...renderColocationsAndOrdersXml(plan),
     ]),
-    ...listXml('fencing-topology', topology),
-    ...listXml('alerts', alerting),
+    ...renderElementUnlessEmpty('fencing-topology', topology),
+    ...renderElementUnlessEmpty('alerts', alerting),
   ]);
 }
 
-function nodesXml({ nodes }: Plan): string[] {
+function renderNodesXml({ nodes }: Plan): string[] {
   return nodes.flatMap(({ name, file, variable }, index) => {
     const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
     const assumed = variable === undefined ? [] : [commentXml(visibleLine(`NAME ASSUMED: ${whose}`))];
-    return [...assumed, ...element('node', { id: `${index + 1}`, uname: name })];
+    return [...assumed, ...renderElement('node', { id: `${index + 1}`, uname: name })];
   });
 }
 
-function resourceXml(resource: Resource, plan: Plan): string[] {
-  if (resource.kind === 'primitive') return [why(resource.origin), ...primitiveXml(resource)];
+function renderResourceXml(resource: Resource, plan: Plan): string[] {
+  if (resource.kind === 'primitive')
+    return [renderOriginComment(resource.origin), ...renderPrimitiveXml(resource)];
   const { kind, id, meta, origin } = resource;
-  const members = primitivesIn(plan, id).flatMap((member) => resourceXml(member, plan));
-  return [why(origin), ...element(kind, { id }, [...members, ...valuesXml('meta_attributes', id, meta)])];
+  const members = primitivesIn(plan, id).flatMap((member) => renderResourceXml(member, plan));
+  return [
+    renderOriginComment(origin),
+    ...renderElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),
+  ];
 }
 
 /** Returns the XML lines of a primitive. */
-export function primitiveXml(primitive: Primitive): string[] {
+export function renderPrimitiveXml(primitive: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = primitive;
-  const operations = allOperations(primitive).flatMap((operation) => operationXml(id, operation));
-  return element('primitive', { id, ...agentAttributes(agent) }, [
-    ...valuesXml('instance_attributes', id, attributes),
+  const operations = listOperationsWithDefaults(primitive).flatMap((operation) =>
+    renderOperationXml(id, operation),
+  );
+  return renderElement('primitive', { id, ...splitAgentName(agent) }, [
+    ...renderAttributeSetXml('instance_attributes', id, attributes),
     ...attributesOnNodes.map(({ node, attributes: own }, index) =>
-      nodeAttributesElement(id, index, own).join(quoteXml(node).slice(1, -1)),
+      renderPerNodeParametersXml(id, index, own).join(quoteXml(node).slice(1, -1)),
     ),
-    ...valuesXml('meta_attributes', id, meta),
-    ...listXml('operations', operations),
+    ...renderAttributeSetXml('meta_attributes', id, meta),
+    ...renderElementUnlessEmpty('operations', operations),
   ]);
 }
 
@@ -187,121 +198,130 @@ export function primitiveXml(primitive: Primitive): string[] {
  * Returns the XML for parameters that apply on one node only, split into the text before and after the node name. These
  * parameters take precedence over the ones for all nodes.
  */
-export function nodeAttributesElement(resource: string, index: number, values: Values): string[] {
+export function renderPerNodeParametersXml(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;
   const onNode = { id: `${id}-expr`, attribute: '#uname', operation: 'eq', value: '@' };
-  const rule = element('rule', { id: `${id}-rule`, score: 'INFINITY' }, element('expression', onNode));
-  const text = onOneLine(
-    element('instance_attributes', { id, score: '1' }, [...rule, ...pairsXml(id, values)]),
+  const rule = renderElement(
+    'rule',
+    { id: `${id}-rule`, score: 'INFINITY' },
+    renderElement('expression', onNode),
+  );
+  const text = joinIntoOneLine(
+    renderElement('instance_attributes', { id, score: '1' }, [
+      ...rule,
+      ...renderNameValuePairsXml(id, values),
+    ]),
   );
   const at = text.indexOf('@');
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
 /** Splits an agent name into the XML attributes class, provider and type. Only OCF agents have a provider. */
-function agentAttributes(agent: string): Values {
+function splitAgentName(agent: string): Values {
   const [family = '', ...rest] = agent.split(':');
   const [provider = ''] = rest;
   if (family !== 'ocf') return { class: family, type: rest.join(':') };
   return { class: family, provider, type: rest.slice(1).join(':') };
 }
 
-function operationXml(resource: string, { name, options }: Operation): string[] {
+function renderOperationXml(resource: string, { name, options }: Operation): string[] {
   const id = `${resource}-${name}-interval-${options['interval']}`;
   // OCF_CHECK_LEVEL is a parameter for the agent, so it goes into instance_attributes and not onto the op element.
   const { OCF_CHECK_LEVEL: depth, ...own } = options;
   const told = depth === undefined ? {} : { OCF_CHECK_LEVEL: depth };
-  return element('op', { id, name, ...own }, valuesXml('instance_attributes', id, told));
+  return renderElement('op', { id, name, ...own }, renderAttributeSetXml('instance_attributes', id, told));
 }
 
 /** Returns the XML lines of a location constraint, in the same form as pcs writes it. */
-export function locationXml(constraint: Constraint): string[] {
+export function renderLocationXml(constraint: Constraint): string[] {
   const { id, resource: rsc, kind, node } = constraint;
   return kind === 'prefers' || kind === 'avoids'
-    ? element('rsc_location', { id, rsc, node, ...scoreOption(constraint) })
-    : element('rsc_location', { id, rsc }, ruleXml(constraint));
+    ? renderElement('rsc_location', { id, rsc, node, ...scoreOptionOf(constraint) })
+    : renderElement('rsc_location', { id, rsc }, renderRuleXml(constraint));
 }
 
 /**
  * Returns the XML lines of a location rule. Several alternatives that are restricted to one node become a nested rule.
  */
-function ruleXml(constraint: AttributeRule): string[] {
+function renderRuleXml(constraint: AttributeRule): string[] {
   const { id, node } = constraint;
   const rule = `${id}-rule`;
   const compared = comparisonsOf(constraint);
   const isNested = node !== undefined && compared.length > 1;
   const inner = isNested ? `${rule}-rule` : rule;
   const expressions = compared.flatMap((comparison, place) =>
-    element('expression', { id: `${inner}-expr${place === 0 ? '' : `-${place}`}`, ...comparison }),
+    renderElement('expression', { id: `${inner}-expr${place === 0 ? '' : `-${place}`}`, ...comparison }),
   );
   const onNode = { id: `${rule}-expr${isNested ? '' : '-1'}`, attribute: '#uname', operation: 'eq' };
   const all = node === undefined && compared.length > 1 ? 'or' : 'and';
-  return element('rule', { id: rule, 'boolean-op': all, ...scoreOption(constraint) }, [
-    ...(isNested ? element('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions) : expressions),
-    ...(node === undefined ? [] : element('expression', { ...onNode, value: node })),
+  return renderElement('rule', { id: rule, 'boolean-op': all, ...scoreOptionOf(constraint) }, [
+    ...(isNested
+      ? renderElement('rule', { id: inner, 'boolean-op': 'or', score: '0' }, expressions)
+      : expressions),
+    ...(node === undefined ? [] : renderElement('expression', { ...onNode, value: node })),
   ]);
 }
 
-function relationsXml({ colocations, orders }: Plan): string[] {
+function renderColocationsAndOrdersXml({ colocations, orders }: Plan): string[] {
   return [
     ...colocations.flatMap(({ id, resource, with: other, score, origin }) => [
-      why(origin),
-      ...element('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
+      renderOriginComment(origin),
+      ...renderElement('rsc_colocation', { id, rsc: resource, 'with-rsc': other, score: `${score}` }),
     ]),
     ...orders.flatMap((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
       // biome-ignore lint/suspicious/noThenProperty: an attribute of the element
       const before = { id, first, 'first-action': action, then: second, 'then-action': secondAction };
       const after = { kind: strength, ...(!symmetrical && { symmetrical: 'false' }) };
-      return [why(origin), ...element('rsc_order', { ...before, ...after })];
+      return [renderOriginComment(origin), ...renderElement('rsc_order', { ...before, ...after })];
     }),
   ];
 }
 
 /** Returns the XML lines of an alert. */
-export function alertXml({ id, path, options, recipients }: Alert): string[] {
-  return element('alert', { id, path }, [
-    ...valuesXml('instance_attributes', id, options),
-    ...recipients.flatMap((recipient) => element('recipient', { ...recipient })),
+export function renderAlertXml({ id, path, options, recipients }: Alert): string[] {
+  return renderElement('alert', { id, path }, [
+    ...renderAttributeSetXml('instance_attributes', id, options),
+    ...recipients.flatMap((recipient) => renderElement('recipient', { ...recipient })),
   ]);
 }
 
 type Values = Readonly<Record<string, string>>;
 
 /** Returns an XML comment that gives the reason for an element and its source lines. */
-function why(origin: Origin): string {
-  return commentXml(whyLine(origin));
+function renderOriginComment(origin: Origin): string {
+  return commentXml(formatReasonWithSource(origin));
 }
 
-function element(name: string, values: Values, inside: readonly string[] = []): string[] {
+function renderElement(name: string, values: Values, inside: readonly string[] = []): string[] {
   const attributes = Object.entries(values).map(([attribute, value]) => ` ${attribute}=${quoteXml(value)}`);
   const head = `<${name}${attributes.join('')}`;
-  return inside.length === 0 ? [`${head}/>`] : [`${head}>`, ...indent(inside), `</${name}>`];
+  return inside.length === 0 ? [`${head}/>`] : [`${head}>`, ...indentLines(inside), `</${name}>`];
 }
 
 /**
  * Returns the XML lines of a set of name-value pairs that belongs to the element `owner`. Returns no lines if the set
  * is empty.
  */
-function valuesXml(list: string, owner: string, values: Values): string[] {
+function renderAttributeSetXml(list: string, owner: string, values: Values): string[] {
   const id = `${owner}-${list}`;
-  return listXml(list, pairsXml(id, values), { id });
+  return renderElementUnlessEmpty(list, renderNameValuePairsXml(id, values), { id });
 }
 
-function listXml(name: string, inside: readonly string[], values: Values = {}): string[] {
-  return inside.length === 0 ? [] : element(name, values, inside);
+function renderElementUnlessEmpty(name: string, inside: readonly string[], values: Values = {}): string[] {
+  return inside.length === 0 ? [] : renderElement(name, values, inside);
 }
 
-function pairsXml(id: string, values: Values): string[] {
+function renderNameValuePairsXml(id: string, values: Values): string[] {
   return Object.entries(values).flatMap(([name, value]) =>
-    element('nvpair', { id: `${id}-${name}`, name, value }),
+    renderElement('nvpair', { id: `${id}-${name}`, name, value }),
   );
 }
 
-export function onOneLine(lines: readonly string[]): string {
+export function joinIntoOneLine(lines: readonly string[]): string {
   return lines.map((line) => line.trim()).join('');
 }
 
-function indent(lines: readonly string[]): string[] {
+function indentLines(lines: readonly string[]): string[] {
   return lines.map((line) => `  ${line}`);
 }

@@ -1,6 +1,6 @@
 import type { Command, PlanNode } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
-import { placesInWords } from './report-fates.ts';
+import { formatSourceLines } from './report-fates.ts';
 
 /**
  * One argument of a generated command. It is either a literal string or a reference to a shell variable that the user
@@ -74,8 +74,8 @@ export function isLiteral(words: readonly CommandWord[]): boolean {
 }
 
 /** Formats a reason and its source lines as one line for a comment. */
-export function whyLine({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
-  return visibleLine(from.length > 0 ? `${why} (${placesInWords(from)})` : why);
+export function formatReasonWithSource({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
+  return visibleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);
 }
 
 /** The maximum length of one line of a generated command. */
@@ -85,7 +85,7 @@ const commandWidth = 112;
 const lineStarters = new Set<CommandWord>(['op', 'meta', 'totem']);
 
 /** Splits the arguments of a command into lines. A command that fits on one line is not split. */
-export function breakCommand(words: readonly CommandWord[]): CommandWord[][] {
+export function wrapCommand(words: readonly CommandWord[]): CommandWord[][] {
   const widths = words.map((word) => quoteWord(word).length + 1);
   const isLong = widths.reduce((sum, width) => sum + width, 0) > commandWidth;
   const lines: CommandWord[][] = [[]];

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { contentsOf, primitivesIn } from '../plan/contents.ts';
-import { linkTimers } from '../plan/failover-time.ts';
+import { computeLinkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
   type Constraint,
@@ -14,18 +14,18 @@ import {
 } from '../plan/plan.ts';
 import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
-import { nodeAttributesElement, ruleCondition, scoreOption } from './cib.ts';
+import { buildRuleCondition, renderPerNodeParametersXml, scoreOptionOf } from './cib.ts';
 import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
 import { needsForce } from './forced-property.ts';
-import { followingWords } from './target-head.ts';
+import { buildFollowConstraints } from './target-head.ts';
 
 /**
  * Computes the plan ID from only the things that a rollback depends on. Changing a priority, a comment or a timer keeps
  * the ID.
  */
-function planIdOf({ nodes, resources, instances, balancers }: PlanBody): string {
+function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
-  return digest(
+  return computeShortHash(
     JSON.stringify([
       nodes.map(({ name }) => name),
       resources.map((resource) => [resource.id, kindOf(resource)]),
@@ -38,7 +38,7 @@ function planIdOf({ nodes, resources, instances, balancers }: PlanBody): string 
 /**
  * Hashes a text to twelve hexadecimal digits. The hash only distinguishes plans and is not cryptographically secure.
  */
-function digest(text: string): string {
+function computeShortHash(text: string): string {
   // The loop computes two 32-bit hashes, FNV-1a and a variant with another multiplier. The result uses 48 of the 64
   // bits.
   let first = 0x811c9dc5;
@@ -48,10 +48,10 @@ function digest(text: string): string {
     first = Math.imul(first ^ code, 0x01000193);
     second = Math.imul(second ^ code, 0x85ebca6b);
   }
-  return (hexadecimal(first ^ (second >>> 15)) + hexadecimal(second ^ (first >>> 13))).slice(0, 12);
+  return (toHexadecimal(first ^ (second >>> 15)) + toHexadecimal(second ^ (first >>> 13))).slice(0, 12);
 }
 
-function hexadecimal(value: number): string {
+function toHexadecimal(value: number): string {
   return (value >>> 0).toString(16).padStart(8, '0');
 }
 
@@ -63,49 +63,54 @@ function hexadecimal(value: number): string {
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = nodeWords(plan.nodes);
   const { outermost, byId } = contentsOf(plan);
-  const locations = constraintsByResource(plan);
+  const locations = groupConstraintsByResource(plan);
   return [
-    ...clusterCommands(plan, word),
-    ...propertyCommands(plan).flatMap((command) => section([command])),
+    ...buildClusterSetupCommands(plan, word),
+    ...buildPropertyCommands(plan).flatMap((command) => addHeading([command])),
     ...outermost.flatMap((resource) => {
       const primitives = primitivesIn(plan, resource.id).flatMap((member) => [
-        createPrimitive(member, isClonedAtOnce(resource, member)),
-        ...attributesOnNodes(member, word),
+        buildCreateCommand(member, canCloneOnCreate(resource, member)),
+        ...buildPerNodeParameterCommands(member, word),
       ]);
-      return section(
+      return addHeading(
         [
           ...primitives,
-          ...(primitives.some(({ words }) => words.at(-1) === 'clone') ? [] : aroundCommands(resource)),
-          ...locationCommands(locations.get(resource.id) ?? [], word, pcs),
+          ...(primitives.some(({ words }) => words.at(-1) === 'clone')
+            ? []
+            : buildGroupOrCloneCommands(resource)),
+          ...buildLocationCommands(locations.get(resource.id) ?? [], word, pcs),
         ],
         resource.kind === 'clone' ? byId.get(resource.of)?.origin.why : resource.origin.why,
       );
     }),
     // The commands do not set IDs for fencing levels, because the plan uses the IDs that pcs generates.
     ...plan.fencingLevels.map(({ node, level, devices, origin }) =>
-      pcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
+      buildPcsCommand(['stonith', 'level', 'add', `${level}`, word(node), ...devices], origin),
     ),
-    ...section([
+    ...addHeading([
       ...plan.colocations.map(({ id, resource, with: other, score, origin }) => {
         const words = ['colocation', 'add', resource, 'with', other, `score=${score}`, `id=${id}`];
-        return pcsCommand(['constraint', ...words], origin);
+        return buildPcsCommand(['constraint', ...words], origin);
       }),
       ...plan.orders.map((order) => {
         const { id, first, second, action, secondAction = action, strength, symmetrical, origin } = order;
         const options = [`kind=${strength}`, ...(symmetrical ? [] : ['symmetrical=false']), `id=${id}`];
         const words = ['order', action, first, 'then', secondAction, second, ...options];
-        return pcsCommand(['constraint', ...words], origin);
+        return buildPcsCommand(['constraint', ...words], origin);
       }),
       ...(plan.followed ?? []).flatMap((followed) =>
-        followingWords(followed, plan).map((words) => pcsCommand(words, followed.origin)),
+        buildFollowConstraints(followed, plan).map((words) => buildPcsCommand(words, followed.origin)),
       ),
     ]),
     ...plan.alerts.flatMap(({ id, path, options, recipients, origin }) =>
-      section([
-        pcsCommand(['alert', 'create', `path=${path}`, `id=${id}`, ...optional('options', options)], origin),
+      addHeading([
+        buildPcsCommand(
+          ['alert', 'create', `path=${path}`, `id=${id}`, ...formatOptionalClause('options', options)],
+          origin,
+        ),
         ...recipients.map((recipient) => {
           const words = ['alert', 'recipient', 'add', id, `value=${recipient.value}`, `id=${recipient.id}`];
-          return pcsCommand(words, origin);
+          return buildPcsCommand(words, origin);
         }),
       ]),
     ),
@@ -116,7 +121,7 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
  * Makes a block of related commands by giving the first one a heading. The default heading is the reason of that
  * command.
  */
-function section([first, ...rest]: readonly ScriptCommand[], heading = first?.why): ScriptCommand[] {
+function addHeading([first, ...rest]: readonly ScriptCommand[], heading = first?.why): ScriptCommand[] {
   return first ? [{ ...first, ...(heading !== undefined && { heading }) }, ...rest] : [];
 }
 
@@ -124,7 +129,7 @@ function section([first, ...rest]: readonly ScriptCommand[], heading = first?.wh
  * Groups the location constraints by the top-level resource after which they are created. A rule comes after both its
  * own resource and the resource that sets its attribute.
  */
-function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
+function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = contentsOf(plan);
   const places = new Map(outermost.map(({ id }, index) => [id, index]));
   return groupedBy(plan.constraints, (constraint) => {
@@ -138,14 +143,14 @@ function constraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]
  * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
  * takes half a second.
  */
-function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
+function buildPropertyCommands({ properties }: PlanBody): ScriptCommand[] {
   return [properties.filter((one) => !needsForce(one)), properties.filter(needsForce)].flatMap(
     (some, forced) => {
       if (some.length === 0) return [];
       const words = some.map(({ name, value }) => `${name}=${value}`);
       const why = some.map(({ origin }) => origin.why).join('; ');
       const from = some.flatMap(({ origin }) => origin.from);
-      return [pcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
+      return [buildPcsCommand(['property', 'set', ...(forced ? ['--force'] : []), ...words], { why, from })];
     },
   );
 }
@@ -154,20 +159,24 @@ function propertyCommands({ properties }: PlanBody): ScriptCommand[] {
  * True if the command that creates a primitive can also clone it. A clone with meta attributes needs a separate
  * command, because newer versions of pcs warn otherwise.
  */
-function isClonedAtOnce(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
-  return around.kind === 'clone' && !hasAny(around.meta) && !own;
+function canCloneOnCreate(around: Resource, { attributesOnNodes: own }: Primitive): boolean {
+  return around.kind === 'clone' && !hasEntries(around.meta) && !own;
 }
 
 /** Returns the commands that put existing primitives into a group or a clone. */
-function aroundCommands(resource: Resource): ScriptCommand[] {
+function buildGroupOrCloneCommands(resource: Resource): ScriptCommand[] {
   if (resource.kind === 'primitive') return [];
   const { id, kind, meta, origin } = resource;
   // Newer versions of pcs warn if the clone's options are not preceded by the keyword `meta`.
   if (kind === 'clone')
-    return [pcsCommand(['resource', 'clone', resource.of, ...optional('meta', meta)], origin)];
+    return [
+      buildPcsCommand(['resource', 'clone', resource.of, ...formatOptionalClause('meta', meta)], origin),
+    ];
   return [
-    pcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
-    ...(hasAny(meta) ? [pcsCommand(['resource', 'meta', id, ...assignments(meta)], origin)] : []),
+    buildPcsCommand(['resource', 'group', 'add', id, ...resource.members], origin),
+    ...(hasEntries(meta)
+      ? [buildPcsCommand(['resource', 'meta', id, ...formatAssignments(meta)], origin)]
+      : []),
   ];
 }
 
@@ -180,26 +189,26 @@ export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
     from,
   }));
   // The format is the first key of plan.json, because readers need it to interpret the rest.
-  return { format: planFormat, planId: planIdOf(body), ...body, commands };
+  return { format: planFormat, planId: computePlanId(body), ...body, commands };
 }
 
 type Reason = Pick<Origin, 'why' | 'from'>;
 type Values = Readonly<Record<string, string>>;
 
-function pcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
+function buildPcsCommand(words: readonly CommandWord[], { why, from }: Reason): ScriptCommand {
   return { step: 'configure', words: ['pcs', ...words], why, from };
 }
 
-function hasAny(values: Values): boolean {
+function hasEntries(values: Values): boolean {
   return Object.keys(values).length > 0;
 }
 
-function assignments(values: Values): string[] {
+function formatAssignments(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
 }
 
-function optional(keyword: string, values: Values): string[] {
-  return hasAny(values) ? [keyword, ...assignments(values)] : [];
+function formatOptionalClause(keyword: string, values: Values): string[] {
+  return hasEntries(values) ? [keyword, ...formatAssignments(values)] : [];
 }
 
 /**
@@ -211,61 +220,71 @@ export function corosyncLinks(nodes: readonly PlanNode[]): number {
 }
 
 /** Returns the `addr=` arguments that give pcs the link addresses of a node. */
-function linkWords({ addresses }: PlanNode, links: number): string[] {
+function buildLinkArguments({ addresses }: PlanNode, links: number): string[] {
   return addresses.slice(0, links).map((address) => `addr=${address}`);
 }
 
-function clusterCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCommand[] {
+function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCommand[] {
   const links = corosyncLinks(nodes);
-  const members = (count: number) => nodes.flatMap((node) => [word(node.name), ...linkWords(node, count)]);
+  const buildNodeArguments = (count: number) =>
+    nodes.flatMap((node) => [word(node.name), ...buildLinkArguments(node, count)]);
   const name = { variable: 'CLUSTER_NAME', value: cluster.name, suffix: '' };
   const token = { variable: 'TOKEN', value: `${cluster.tokenMs}`, suffix: '', prefix: 'token=' };
   const { name: named, token: timing } = cluster.origins;
-  const timers = assignments(linkTimers(cluster.tokenMs, links));
+  const timers = formatAssignments(computeLinkTimers(cluster.tokenMs, links));
   const ofEachLink = Array.from({ length: Math.max(1, links) }, () => ['link', ...timers]);
   const transport = ['transport', 'knet', ...ofEachLink.flat()];
   const totem = ['totem', token, 'token_coefficient=0'];
   return [
     {
       step: 'cluster',
-      words: ['pcs', 'host', 'auth', ...members(Math.min(1, links)), '-u', 'hacluster'],
+      words: ['pcs', 'host', 'auth', ...buildNodeArguments(Math.min(1, links)), '-u', 'hacluster'],
       why: 'pcs asks for the password of hacluster, the account with which the nodes authenticate to each other',
       from: [],
     },
     {
       step: 'cluster',
       // --enable starts the cluster at boot, just as Keepalived was started at boot.
-      words: ['pcs', 'cluster', 'setup', name, ...members(links), ...transport, ...totem, '--enable'],
+      words: [
+        'pcs',
+        'cluster',
+        'setup',
+        name,
+        ...buildNodeArguments(links),
+        ...transport,
+        ...totem,
+        '--enable',
+      ],
       why: timing.why,
       from: [...named.from, ...timing.from],
     },
   ];
 }
 
-function createPrimitive(
+function buildCreateCommand(
   { id, agent, attributes, operations, meta, origin }: Primitive,
   isCloned: boolean,
 ): ScriptCommand {
   const [, device] = /^stonith:(.*)$/.exec(agent) ?? [];
   const words = [
     ...(device === undefined ? ['resource', 'create', id, agent] : ['stonith', 'create', id, device]),
-    ...assignments(attributes),
-    ...operations.flatMap(({ name, options }) => ['op', name, ...assignments(options)]),
-    ...optional('meta', meta),
+    ...formatAssignments(attributes),
+    ...operations.flatMap(({ name, options }) => ['op', name, ...formatAssignments(options)]),
+    ...formatOptionalClause('meta', meta),
     ...(isCloned ? ['clone'] : []),
   ];
-  return pcsCommand(words, origin);
+  return buildPcsCommand(words, origin);
 }
 
 /**
  * Returns cibadmin commands for parameters that differ between nodes, because pcs has no syntax for them. They must run
  * before the primitive is added to a group.
  */
-function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[] {
+function buildPerNodeParameterCommands(primitive: Primitive, word: NodeWord): ScriptCommand[] {
   const { id, attributesOnNodes: own = [], origin } = primitive;
   return own.map(({ node, attributes }, index) => {
     // The XML is split around the node name, because the script may hold that name in a variable.
-    const [before = '', after = ''] = nodeAttributesElement(id, index, attributes);
+    const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
     const words = ['cibadmin', '--modify', '--scope', 'resources', '--xml-text', xml];
@@ -273,9 +292,9 @@ function attributesOnNodes(primitive: Primitive, word: NodeWord): ScriptCommand[
   });
 }
 
-function locationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
-  const location = (resource: string, words: readonly CommandWord[], origin: Reason) =>
-    pcsCommand(['constraint', 'location', resource, ...words], origin);
+function buildLocationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
+  const buildLocationCommand = (resource: string, words: readonly CommandWord[], origin: Reason) =>
+    buildPcsCommand(['constraint', 'location', resource, ...words], origin);
   // All preferences of a resource go into one command, so that the reader sees the priorities side by side.
   const preferences = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'prefers'),
@@ -283,18 +302,21 @@ function locationCommands(constraints: readonly Constraint[], word: NodeWord, pc
   );
   return constraints.flatMap((constraint): ScriptCommand[] => {
     const { resource, origin } = constraint;
-    if (constraint.kind === 'avoids') return [location(resource, ['avoids', word(constraint.node)], origin)];
+    if (constraint.kind === 'avoids')
+      return [buildLocationCommand(resource, ['avoids', word(constraint.node)], origin)];
     // The rule for checks that have not reported yet gets its own comment, because its purpose is not obvious from the
     // command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
-      return [{ ...location(resource, ruleWords(constraint, word, pcs), origin), ...heading }];
+      return [
+        { ...buildLocationCommand(resource, buildRuleArguments(constraint, word, pcs), origin), ...heading },
+      ];
     const all = preferences.get(resource) ?? [];
     if (all[0] !== constraint) return [];
     const scores = all.map(({ node, score }) => word(node, `=${score}`));
     const why = [...new Set(all.map(({ origin }) => origin.why))].join('; ');
     const from = all.flatMap(({ origin }) => origin.from);
-    return [location(resource, ['prefers', ...scores], { why, from })];
+    return [buildLocationCommand(resource, ['prefers', ...scores], { why, from })];
   });
 }
 
@@ -302,9 +324,14 @@ function locationCommands(constraints: readonly Constraint[], word: NodeWord, pc
  * Returns the pcs arguments of a location rule. pcs 0.11 needs one argument per word of the condition. pcs 0.12 warns
  * about that form and prefers a single string.
  */
-function ruleWords(rule: AttributeRule, word: NodeWord, pcs: PcsDialect): CommandWord[] {
-  const head = ['rule', `id=${rule.id}-rule`, `constraint-id=${rule.id}`, ...assignments(scoreOption(rule))];
-  const compared = ruleCondition(rule);
+function buildRuleArguments(rule: AttributeRule, word: NodeWord, pcs: PcsDialect): CommandWord[] {
+  const head = [
+    'rule',
+    `id=${rule.id}-rule`,
+    `constraint-id=${rule.id}`,
+    ...formatAssignments(scoreOptionOf(rule)),
+  ];
+  const compared = buildRuleCondition(rule);
   if (rule.node === undefined) return [...head, ...(pcs === '0.12' ? [compared.join(' ')] : compared)];
   const onNode = [...compared, 'and', '#uname', 'eq'];
   return pcs === '0.12'

@@ -32,165 +32,182 @@ import { visibleJson } from '../shell/quote-text.ts';
 type Shown<T> = T extends undefined ? null : T extends IpAddress ? string : T;
 
 /** Copies the named fields of an object in the given order, and converts each value to its JSON form. */
-function shown<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
-  const entries = fields.map((field) => [field, shownValue(thing[field])]);
+function pickFields<T extends object, Field extends keyof T>(thing: T, ...fields: readonly Field[]) {
+  const entries = fields.map((field) => [field, toJsonValue(thing[field])]);
   return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
 }
 
 /** Copies the values of the named `Setting` fields of an object, and converts each value to its JSON form. */
-function settings<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
+function pickSettingValues<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   thing: T,
   ...fields: readonly Field[]
 ) {
-  const entries = fields.map((field) => [field, shownValue(thing[field].value)]);
+  const entries = fields.map((field) => [field, toJsonValue(thing[field].value)]);
   return Object.fromEntries(entries) as { -readonly [F in Field]: Shown<T[F]['value']> };
 }
 
-function shownValue(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   const isAddress = typeof value === 'object' && value !== null && 'family' in value && 'text' in value;
-  return isAddress ? addressText(value as IpAddress) : (value ?? null);
+  return isAddress ? formatAddress(value as IpAddress) : (value ?? null);
 }
 
-export function addressText(address: IpAddress | undefined): string | null {
+export function formatAddress(address: IpAddress | undefined): string | null {
   return address ? formatIpAddress(address.family, address.value) : null;
 }
 
 /** Formats a network as ADDRESS/LENGTH. The default network is written as `0.0.0.0/0` or `::/0`. */
-function networkText(network: Network | undefined): string | null {
+function formatNetwork(network: Network | undefined): string | null {
   if (!network) return null;
   const { family, address, prefixLength } = network;
   return `${formatIpAddress(family, address?.value ?? 0n)}/${prefixLength}`;
 }
 
 /** Converts a command to JSON, with its user and group if the configuration sets them. */
-function commandOf({ argv, user }: Pick<NotifyScript, 'argv' | 'user'>) {
-  return { argv, ...userOf(user) };
+function commandToJson({ argv, user }: Pick<NotifyScript, 'argv' | 'user'>) {
+  return { argv, ...userToJson(user) };
 }
 
-function userOf(user: ScriptUser | undefined) {
+function userToJson(user: ScriptUser | undefined) {
   return { user: user?.user ?? null, group: user?.group ?? null };
 }
 
-function routeOf(route: Route) {
+function routeToJson(route: Route) {
   const { metrics, expiresSeconds } = route;
   return {
-    ...shown(route, 'family', 'type', 'placement'),
-    destination: networkText(route.destination),
-    sourceSelector: networkText(route.sourceSelector),
-    ...shown(route, 'preferredSource', 'gateway', 'device', 'table', 'vrf'),
-    ...shown(route, 'tos', 'protocol', 'scope', 'metric', 'onLink'),
+    ...pickFields(route, 'family', 'type', 'placement'),
+    destination: formatNetwork(route.destination),
+    sourceSelector: formatNetwork(route.sourceSelector),
+    ...pickFields(route, 'preferredSource', 'gateway', 'device', 'table', 'vrf'),
+    ...pickFields(route, 'tos', 'protocol', 'scope', 'metric', 'onLink'),
     realms: route.realms ?? [],
     expiresMs: expiresSeconds === undefined ? null : expiresSeconds * 1000,
-    ...shown(route, 'preference', 'ttlPropagate'),
+    ...pickFields(route, 'preference', 'ttlPropagate'),
     metrics: {
-      ...shown(metrics, 'mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl'),
+      ...pickFields(metrics, 'mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl'),
       rttMs: metrics.rtt ?? null,
       rttvarMs: metrics.rttvar ?? null,
       rtoMinMs: metrics.rtoMin ?? null,
-      ...shown(metrics, 'hoplimit', 'window', 'initcwnd', 'initrwnd', 'quickack', 'fastopenNoCookie', 'ecn'),
+      ...pickFields(
+        metrics,
+        'hoplimit',
+        'window',
+        'initcwnd',
+        'initrwnd',
+        'quickack',
+        'fastopenNoCookie',
+        'ecn',
+      ),
     },
-    encapsulation: encapsulationOf(route.encapsulation),
+    encapsulation: encapsulationToJson(route.encapsulation),
     nexthops: route.nexthops.map((nexthop) => ({
-      ...shown(nexthop, 'gateway', 'device', 'weight', 'onLink'),
+      ...pickFields(nexthop, 'gateway', 'device', 'weight', 'onLink'),
       realms: nexthop.realms ?? [],
-      encapsulation: encapsulationOf(nexthop.encapsulation),
+      encapsulation: encapsulationToJson(nexthop.encapsulation),
     })),
-    ...shown(route, 'tracked', 'trackGroup'),
+    ...pickFields(route, 'tracked', 'trackGroup'),
   };
 }
 
-function encapsulationOf(encapsulation: Encapsulation | undefined) {
+function encapsulationToJson(encapsulation: Encapsulation | undefined) {
   if (!encapsulation) return null;
   const { type: kind } = encapsulation;
   if (kind === 'mpls') return { kind, labels: encapsulation.labels };
   if (kind === 'ila') return { kind, locator: encapsulation.locator ?? null };
-  return { kind, ...shown(encapsulation, 'id', 'destination', 'source', 'tos', 'ttl', 'flags') };
+  return { kind, ...pickFields(encapsulation, 'id', 'destination', 'source', 'tos', 'ttl', 'flags') };
 }
 
-function ruleOf(rule: RoutingRule) {
+function ruleToJson(rule: RoutingRule) {
   const { action, fwmark } = rule;
   return {
-    ...shown(rule, 'family', 'preference', 'inverted'),
-    source: networkText(rule.source),
-    destination: networkText(rule.destination),
-    ...shown(rule, 'tos'),
+    ...pickFields(rule, 'family', 'preference', 'inverted'),
+    source: formatNetwork(rule.source),
+    destination: formatNetwork(rule.destination),
+    ...pickFields(rule, 'tos'),
     fwmark: fwmark?.value ?? null,
     fwmarkMask: fwmark?.mask ?? null,
-    ...shown(rule, 'incomingInterface', 'outgoingInterface'),
-    userIds: rangeOf(rule.userIds),
-    ...shown(rule, 'transport'),
-    sourcePorts: rangeOf(rule.sourcePorts),
-    destinationPorts: rangeOf(rule.destinationPorts),
-    ...shown(rule, 'tunnelId'),
+    ...pickFields(rule, 'incomingInterface', 'outgoingInterface'),
+    userIds: rangeToJson(rule.userIds),
+    ...pickFields(rule, 'transport'),
+    sourcePorts: rangeToJson(rule.sourcePorts),
+    destinationPorts: rangeToJson(rule.destinationPorts),
+    ...pickFields(rule, 'tunnelId'),
     action: action.kind,
     table: action.kind === 'table' ? action.table : null,
     gotoPreference: action.kind === 'goto' ? action.preference : null,
     realms: rule.realms ?? [],
-    ...shown(rule, 'suppressPrefixLength', 'suppressGroup', 'protocol', 'tracked', 'trackGroup'),
+    ...pickFields(rule, 'suppressPrefixLength', 'suppressGroup', 'protocol', 'tracked', 'trackGroup'),
   };
 }
 
-function rangeOf(range: NumberRange | undefined) {
+function rangeToJson(range: NumberRange | undefined) {
   return range ? { first: range.low, last: range.high } : null;
 }
 
 /** Converts a virtual server to JSON, with inherited settings already resolved. */
-export function virtualServerOf(server: VirtualServer) {
+export function virtualServerToJson(server: VirtualServer) {
   const { service, quorumUp, quorumDown, sorryServer } = server;
   return {
     // Clients reach the service through one of these: an address and port, a firewall mark, or a virtual server group.
-    address: service.kind === 'address' ? addressText(service.address) : null,
+    address: service.kind === 'address' ? formatAddress(service.address) : null,
     port: service.kind === 'address' ? service.port : null,
     fwmark: service.kind === 'fwmark' ? service.mark : null,
-    group: service.kind === 'group' ? groupOf(service.group) : null,
-    ...shown(server, 'families', 'protocol', 'scheduler', 'schedulerFlags', 'onePacket'),
-    ...forwardingOf(server.forwarding),
+    group: service.kind === 'group' ? serverGroupToJson(service.group) : null,
+    ...pickFields(server, 'families', 'protocol', 'scheduler', 'schedulerFlags', 'onePacket'),
+    ...forwardingToJson(server.forwarding),
     persistenceTimeoutMs: server.persistenceTimeoutS * 1000,
-    ...shown(server, 'persistenceGranularity', 'persistenceEngine'),
-    checkDefaults: checkDefaultsOf(server),
-    ...shown(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
-    quorumUp: quorumUp ? commandOf(quorumUp) : null,
-    quorumDown: quorumDown ? commandOf(quorumDown) : null,
-    ...shown(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    ...pickFields(server, 'persistenceGranularity', 'persistenceEngine'),
+    checkDefaults: checkDefaultsToJson(server),
+    ...pickFields(server, 'inhibitOnFailure', 'omega', 'haSuspend', 'quorum', 'hysteresis'),
+    quorumUp: quorumUp ? commandToJson(quorumUp) : null,
+    quorumDown: quorumDown ? commandToJson(quorumDown) : null,
+    ...pickFields(server, 'smtpAlert', 'virtualHost', 'snmpName'),
     sorryServer: sorryServer
       ? {
-          ...shown(sorryServer, 'address', 'port'),
-          ...forwardingOf(sorryServer.forwarding),
-          ...shown(sorryServer, 'inhibitOnFailure'),
+          ...pickFields(sorryServer, 'address', 'port'),
+          ...forwardingToJson(sorryServer.forwarding),
+          ...pickFields(sorryServer, 'inhibitOnFailure'),
         }
       : null,
-    realServers: server.realServers.map(realServerOf),
+    realServers: server.realServers.map(realServerToJson),
   };
 }
 
-function groupOf({ name, ranges, marks }: VirtualServerGroup) {
+function serverGroupToJson({ name, ranges, marks }: VirtualServerGroup) {
   return {
     name,
-    addresses: ranges.map((range) => shown(range, 'first', 'last', 'port')),
-    fwmarks: marks.map((mark) => ({ fwmark: mark.mark, ...shown(mark, 'family') })),
+    addresses: ranges.map((range) => pickFields(range, 'first', 'last', 'port')),
+    fwmarks: marks.map((mark) => ({ fwmark: mark.mark, ...pickFields(mark, 'family') })),
   };
 }
 
-function forwardingOf(forwarding: Forwarding | undefined) {
+function forwardingToJson(forwarding: Forwarding | undefined) {
   const { method = null, tunnel } = forwarding ?? {};
   return { method, tunnel: method === 'TUN' && tunnel ? tunnel : null };
 }
 
-function checkDefaultsOf(server: CheckDefaults) {
-  return shown(server, 'delayLoopMs', 'connectTimeoutMs', 'retry', 'delayBeforeRetryMs', 'warmupMs', 'alpha');
+function checkDefaultsToJson(server: CheckDefaults) {
+  return pickFields(
+    server,
+    'delayLoopMs',
+    'connectTimeoutMs',
+    'retry',
+    'delayBeforeRetryMs',
+    'warmupMs',
+    'alpha',
+  );
 }
 
-function realServerOf(server: VirtualServer['realServers'][number]) {
+function realServerToJson(server: VirtualServer['realServers'][number]) {
   const { notifyUp, notifyDown } = server;
   return {
-    ...shown(server, 'address', 'port', 'weight'),
-    ...forwardingOf(server.forwarding),
-    ...shown(server, 'upperThreshold', 'lowerThreshold', 'inhibitOnFailure'),
-    notifyUp: notifyUp ? commandOf(notifyUp) : null,
-    notifyDown: notifyDown ? commandOf(notifyDown) : null,
-    ...shown(server, 'smtpAlert', 'virtualHost', 'snmpName'),
-    checkDefaults: checkDefaultsOf(server),
-    checkers: server.checkers.map(checkerOf),
+    ...pickFields(server, 'address', 'port', 'weight'),
+    ...forwardingToJson(server.forwarding),
+    ...pickFields(server, 'upperThreshold', 'lowerThreshold', 'inhibitOnFailure'),
+    notifyUp: notifyUp ? commandToJson(notifyUp) : null,
+    notifyDown: notifyDown ? commandToJson(notifyDown) : null,
+    ...pickFields(server, 'smtpAlert', 'virtualHost', 'snmpName'),
+    checkDefaults: checkDefaultsToJson(server),
+    checkers: server.checkers.map(checkerToJson),
   };
 }
 
@@ -198,65 +215,67 @@ function realServerOf(server: VirtualServer['realServers'][number]) {
  * Converts an LVS checker to JSON. Every branch returns an object literal, because TypeScript then lets callers access
  * a field without first narrowing by kind.
  */
-function checkerOf(checker: Checker) {
+function checkerToJson(checker: Checker) {
   switch (checker.kind) {
     case 'TCP_CHECK':
     case 'PING_CHECK':
-      return { ...connecting(checker) };
+      return { ...networkCheckerToJson(checker) };
     case 'UDP_CHECK': {
       const { reply } = checker;
-      const pattern = reply ? shown(reply, 'pattern', 'minLength', 'maxLength') : null;
-      return { ...connecting(checker), ...shown(checker, 'payload'), reply: pattern };
+      const pattern = reply ? pickFields(reply, 'pattern', 'minLength', 'maxLength') : null;
+      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'payload'), reply: pattern };
     }
     case 'HTTP_GET':
     case 'SSL_GET': {
-      const settings = shown(checker, 'httpProtocol', 'virtualHost', 'enableSni', 'fastRecovery');
-      return { ...connecting(checker), ...settings, urls: checker.urls.map(urlOf) };
+      const settings = pickFields(checker, 'httpProtocol', 'virtualHost', 'enableSni', 'fastRecovery');
+      return { ...networkCheckerToJson(checker), ...settings, urls: checker.urls.map(urlToJson) };
     }
     case 'SMTP_CHECK':
-      return { ...connecting(checker), ...shown(checker, 'heloName') };
+      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'heloName') };
     case 'DNS_CHECK':
-      return { ...connecting(checker), ...shown(checker, 'recordType', 'name') };
+      return { ...networkCheckerToJson(checker), ...pickFields(checker, 'recordType', 'name') };
     case 'MISC_CHECK': {
-      const { argv, user, group } = commandOf(checker);
-      const settings = { argv, ...shown(checker, 'timeoutMs', 'dynamic'), user, group };
-      return { ...shown(checker, 'kind', 'alpha'), repetition: repetitionOf(checker), ...settings };
+      const { argv, user, group } = commandToJson(checker);
+      const settings = { argv, ...pickFields(checker, 'timeoutMs', 'dynamic'), user, group };
+      return { ...pickFields(checker, 'kind', 'alpha'), repetition: checkTimingToJson(checker), ...settings };
     }
     case 'FILE_CHECK':
-      return { ...shown(checker, 'kind', 'alpha', 'trackFile', 'weight', 'reverse') };
+      return { ...pickFields(checker, 'kind', 'alpha', 'trackFile', 'weight', 'reverse') };
     case 'BFD_CHECK':
-      return { ...shown(checker, 'kind', 'alpha', 'bfdInstance') };
+      return { ...pickFields(checker, 'kind', 'alpha', 'bfdInstance') };
   }
 }
 
 type Connecting = Extract<Checker, { readonly connection: object }>;
 
-function connecting<Kind extends Connecting['kind']>(checker: Connecting & { readonly kind: Kind }) {
+function networkCheckerToJson<Kind extends Connecting['kind']>(
+  checker: Connecting & { readonly kind: Kind },
+) {
   const { connection: to } = checker;
   return {
     kind: checker.kind as Kind,
     alpha: checker.alpha,
     connection: {
-      ...shown(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
-      ...shown(to, 'connectTimeoutMs', 'firewallMark'),
+      ...pickFields(to, 'address', 'port', 'bindAddress', 'bindPort', 'bindInterface'),
+      ...pickFields(to, 'connectTimeoutMs', 'firewallMark'),
     },
-    repetition: repetitionOf(checker),
+    repetition: checkTimingToJson(checker),
   };
 }
 
-function repetitionOf(checker: Extract<Checker, { readonly retry: number }>) {
-  return shown(checker, 'delayLoopMs', 'warmupMs', 'retry', 'delayBeforeRetryMs', 'logAllFailures');
+function checkTimingToJson(checker: Extract<Checker, { readonly retry: number }>) {
+  return pickFields(checker, 'delayLoopMs', 'warmupMs', 'retry', 'delayBeforeRetryMs', 'logAllFailures');
 }
 
-function urlOf(url: Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>['urls'][number]) {
+function urlToJson(url: Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>['urls'][number]) {
   const { regex } = url;
   return {
-    ...shown(url, 'path', 'digest', 'statusCodes', 'virtualHost'),
-    regex: regex ? shown(regex, 'pattern', 'options', 'noMatch', 'minOffset', 'maxOffset') : null,
+    ...pickFields(url, 'path', 'digest', 'statusCodes', 'virtualHost'),
+    regex: regex ? pickFields(regex, 'pattern', 'options', 'noMatch', 'minOffset', 'maxOffset') : null,
   };
 }
 
-function instanceOf(
+function instanceToJson(
   instance: VrrpInstance,
   syncGroups: readonly SyncGroup[],
   made: MadeInterface | undefined,
@@ -271,25 +290,25 @@ function instanceOf(
     interface: device,
     virtualInterface: virtualInterface
       ? {
-          ...shown(virtualInterface, 'kind', 'name'),
+          ...pickFields(virtualInterface, 'kind', 'name'),
           device: made?.name ?? null,
           mac: virtualInterface.mac ? macText(virtualInterface.mac, virtualRouterId.value) : null,
-          ...shown(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
+          ...pickFields(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
         }
       : null,
-    ...settings(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
+    ...pickSettingValues(instance, 'usesVmacForAddresses', 'virtualRouterId', 'version'),
     family: instance.family,
-    ...settings(instance, 'state', 'priority', 'advertIntervalMs', 'downTimerAdverts', 'strict'),
+    ...pickSettingValues(instance, 'state', 'priority', 'advertIntervalMs', 'downTimerAdverts', 'strict'),
     preempt: instance.preempts.value,
-    ...settings(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
-    ...settings(instance, 'sourceAddress', 'multicastGroup'),
-    unicastPeers: instance.unicastPeers.map(({ address }) => addressText(address)),
+    ...pickSettingValues(instance, 'preemptDelayMs', 'accepts', 'promotesSecondaries'),
+    ...pickSettingValues(instance, 'sourceAddress', 'multicastGroup'),
+    unicastPeers: instance.unicastPeers.map(({ address }) => formatAddress(address)),
     addresses: instance.addresses.map((held) => ({
-      ...addressOf(held, device),
-      ...shown(held, 'usesVmac', 'excluded'),
+      ...addressToJson(held, device),
+      ...pickFields(held, 'usesVmac', 'excluded'),
     })),
-    virtualRoutes: instance.virtualRoutes.map(routeOf),
-    virtualRules: instance.virtualRules.map(ruleOf),
+    virtualRoutes: instance.virtualRoutes.map(routeToJson),
+    virtualRules: instance.virtualRules.map(ruleToJson),
     announcement: {
       delayMs: announcement.delaySeconds.value * 1000,
       repeat: announcement.repeat.value,
@@ -301,38 +320,38 @@ function instanceOf(
       extraInterfacesAll: all,
     },
     tracksOwnInterface: instance.tracksOwnInterface.value,
-    ...trackListsOf({ ...instance, ...trackedByInstance(instance, group) }),
+    ...trackListsToJson({ ...instance, ...trackedByInstance(instance, group) }),
     syncGroup: group?.name ?? null,
-    notifyScripts: instance.notifyScripts.map(notifyScriptOf),
-    ...settings(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
+    notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
+    ...pickSettingValues(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),
   };
 }
 
-function syncGroupOf(group: SyncGroup) {
+function syncGroupToJson(group: SyncGroup) {
   return {
-    ...shown(group, 'name', 'members'),
-    ...settings(group, 'countsMemberWeights'),
-    ...trackListsOf(group),
-    notifyScripts: group.notifyScripts.map(notifyScriptOf),
-    ...settings(group, 'smtpAlert'),
+    ...pickFields(group, 'name', 'members'),
+    ...pickSettingValues(group, 'countsMemberWeights'),
+    ...trackListsToJson(group),
+    notifyScripts: group.notifyScripts.map(notifyScriptToJson),
+    ...pickSettingValues(group, 'smtpAlert'),
   };
 }
 
 /** Converts the fields that virtual and static addresses have in common to JSON. */
-function addressOf(held: VirtualAddress, defaultInterface: string | null) {
+function addressToJson(held: VirtualAddress, defaultInterface: string | null) {
   return {
-    ...shown(held, 'address', 'prefixLength'),
+    ...pickFields(held, 'address', 'prefixLength'),
     device: held.device ?? defaultInterface,
-    ...shown(held, 'label', 'broadcast'),
+    ...pickFields(held, 'label', 'broadcast'),
     scope: held.scope ?? 'global',
-    ...shown(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
+    ...pickFields(held, 'preferredLft', 'noPrefixRoute', 'noTrack'),
     otherOptions: held.unusual,
   };
 }
 
-function trackListsOf(lists: TrackLists) {
+function trackListsToJson(lists: TrackLists) {
   const entriesOf = (list: keyof TrackLists) =>
-    lists[list].map((entry) => shown(entry, 'name', 'weight', 'reverse'));
+    lists[list].map((entry) => pickFields(entry, 'name', 'weight', 'reverse'));
   return {
     trackScripts: entriesOf('trackScripts'),
     trackInterfaces: entriesOf('trackInterfaces'),
@@ -342,8 +361,8 @@ function trackListsOf(lists: TrackLists) {
   };
 }
 
-function notifyScriptOf(script: NotifyScript) {
-  return { event: script.event, ...commandOf(script) };
+function notifyScriptToJson(script: NotifyScript) {
+  return { event: script.event, ...commandToJson(script) };
 }
 
 /**
@@ -358,7 +377,7 @@ export const configFormat = 'kp2pcm.config/1';
  */
 export interface ConfigDocument {
   readonly format: typeof configFormat;
-  readonly nodes: readonly ReturnType<typeof nodeOf>[];
+  readonly nodes: readonly ReturnType<typeof nodeToJson>[];
 }
 
 /** A node's configuration, together with the messages that were reported while reading it. */
@@ -369,7 +388,7 @@ interface DescribedNode {
 
 /** Puts the configurations of all nodes into one document of plain data, without secrets. */
 export function configDocument(nodes: readonly DescribedNode[]): ConfigDocument {
-  return { format: configFormat, nodes: nodes.map(nodeOf) };
+  return { format: configFormat, nodes: nodes.map(nodeToJson) };
 }
 
 /** Formats the configuration document as JSON with a final newline. */
@@ -377,57 +396,57 @@ export function emitConfig(document: ConfigDocument): string {
   return visibleJson(document);
 }
 
-function nodeOf({ configuration, diagnostics }: DescribedNode) {
+function nodeToJson({ configuration, diagnostics }: DescribedNode) {
   const { instances, syncGroups, globals } = configuration;
   const made = virtualInterfacesOf(configuration);
   return {
     name: configuration.node,
     file: configuration.file,
-    instances: instances.map((instance) => instanceOf(instance, syncGroups, made.get(instance))),
+    instances: instances.map((instance) => instanceToJson(instance, syncGroups, made.get(instance))),
     scripts: configuration.scripts.map((script) => {
-      const { argv, ...user } = commandOf(script);
-      const timing = shown(script, 'intervalMs', 'timeoutMs', 'rise', 'fall', 'weight', 'reverse');
+      const { argv, ...user } = commandToJson(script);
+      const timing = pickFields(script, 'intervalMs', 'timeoutMs', 'rise', 'fall', 'weight', 'reverse');
       return { name: script.name, argv, ...timing, ...user };
     }),
     trackFiles: configuration.trackFiles.map((file) =>
-      shown(file, 'name', 'path', 'weight', 'reverse', 'initial'),
+      pickFields(file, 'name', 'path', 'weight', 'reverse', 'initial'),
     ),
     trackProcesses: configuration.trackProcesses.map((tracked) => ({
-      ...shown(tracked, 'name', 'argv', 'argumentMatch', 'fullCommand', 'quorum', 'quorumMax'),
-      ...shown(tracked, 'weight', 'reverse', 'terminateDelayMs', 'forkDelayMs'),
+      ...pickFields(tracked, 'name', 'argv', 'argumentMatch', 'fullCommand', 'quorum', 'quorumMax'),
+      ...pickFields(tracked, 'weight', 'reverse', 'terminateDelayMs', 'forkDelayMs'),
     })),
-    bfdInstances: configuration.bfdInstances.map(bfdInstanceOf),
-    syncGroups: syncGroups.map(syncGroupOf),
-    trackGroups: configuration.trackGroups.map((group) => shown(group, 'name', 'members')),
+    bfdInstances: configuration.bfdInstances.map(bfdInstanceToJson),
+    syncGroups: syncGroups.map(syncGroupToJson),
+    trackGroups: configuration.trackGroups.map((group) => pickFields(group, 'name', 'members')),
     staticAddresses: configuration.staticAddresses.map((held) => ({
-      ...addressOf(held, globals.defaultInterface.value),
-      ...shown(held, 'trackGroup'),
+      ...addressToJson(held, globals.defaultInterface.value),
+      ...pickFields(held, 'trackGroup'),
     })),
-    staticRoutes: configuration.staticRoutes.map(routeOf),
-    staticRules: configuration.staticRules.map(ruleOf),
-    virtualServers: configuration.virtualServers.map(virtualServerOf),
+    staticRoutes: configuration.staticRoutes.map(routeToJson),
+    staticRules: configuration.staticRules.map(ruleToJson),
+    virtualServers: configuration.virtualServers.map(virtualServerToJson),
     startupDelayMs: globals.startupDelayMs.value,
-    notifyFifo: fifoOf(globals.notifyFifo),
-    vrrpNotifyFifo: fifoOf(globals.vrrpNotifyFifo),
+    notifyFifo: fifoToJson(globals.notifyFifo),
+    vrrpNotifyFifo: fifoToJson(globals.vrrpNotifyFifo),
     diagnostics: diagnostics.map(plainDiagnostic),
   };
 }
 
-function fifoOf({ path, user, script }: GlobalDefinitions['notifyFifo']) {
+function fifoToJson({ path, user, script }: GlobalDefinitions['notifyFifo']) {
   if (path === undefined) return null;
-  return { path, ...userOf(user), script: script ? commandOf(script) : null };
+  return { path, ...userToJson(user), script: script ? commandToJson(script) : null };
 }
 
-function bfdInstanceOf(bfd: BfdInstance) {
+function bfdInstanceToJson(bfd: BfdInstance) {
   const { informs, session } = bfd;
   return {
-    ...shown(bfd, 'name', 'weight', 'reverse'),
+    ...pickFields(bfd, 'name', 'weight', 'reverse'),
     informsVrrp: informs.vrrp,
     informsChecker: informs.checker,
     session: session
       ? {
-          ...shown(session, 'neighbor', 'source', 'minRxMs', 'minTxMs', 'idleTxMs', 'multiplier', 'ttl'),
-          ...shown(session, 'maxHops', 'passive'),
+          ...pickFields(session, 'neighbor', 'source', 'minRxMs', 'minTxMs', 'idleTxMs', 'multiplier', 'ttl'),
+          ...pickFields(session, 'maxHops', 'passive'),
         }
       : null,
   };

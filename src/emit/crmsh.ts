@@ -3,16 +3,16 @@ import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from
 import { valuesAsWords, withoutHyphenPairs } from '../quote-xml.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import {
-  alertXml,
-  allOperations,
-  locationXml,
-  onOneLine,
-  primitiveXml,
-  ruleInWords,
-  scoreOption,
+  formatRuleCondition,
+  joinIntoOneLine,
+  listOperationsWithDefaults,
+  renderAlertXml,
+  renderLocationXml,
+  renderPrimitiveXml,
+  scoreOptionOf,
 } from './cib.ts';
-import { whyLine } from './command-words.ts';
-import { targetHead } from './target-head.ts';
+import { formatReasonWithSource } from './command-words.ts';
+import { renderHeaderComment } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
 // These instructions avoid two hyphens in a row, because crmsh turns comments into XML comments.
@@ -25,19 +25,19 @@ const how = [
  * Renders configure.crm for `crm configure load update`. It contains the same configuration that the plan's pcs
  * commands create.
  */
-export function crmshConfiguration(plan: Plan): string {
+export function renderCrmshConfiguration(plan: Plan): string {
   const { properties, resources, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const settings = properties.map(({ name, value }) => `${name}=${quoteCrmsh(value)}`);
-  const explained = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
-    comment(whyLine(origin)),
+  const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
+    formatComment(formatReasonWithSource(origin)),
     ...lines,
   ];
   const blocks = [
-    ...(settings.length > 0 ? [statement(['property', ...settings])] : []),
-    ...resources.map((resource) => explained(resource, ...statementOf(resource))),
-    ...constraints.map((constraint) => explained(constraint, location(constraint))),
+    ...(settings.length > 0 ? [formatStatement(['property', ...settings])] : []),
+    ...resources.map((resource) => addOriginComment(resource, ...renderResource(resource))),
+    ...constraints.map((constraint) => addOriginComment(constraint, renderLocationConstraint(constraint))),
     ...colocations.map((colocation) =>
-      explained(
+      addOriginComment(
         colocation,
         `colocation ${colocation.id} ${colocation.score}: ${colocation.resource} ${colocation.with}`,
       ),
@@ -45,74 +45,77 @@ export function crmshConfiguration(plan: Plan): string {
     ...orders.map((order) => {
       const { id, first, second, action, secondAction = action, strength, symmetrical } = order;
       const rest = symmetrical ? '' : ' symmetrical=false';
-      return explained(order, `order ${id} ${strength}: ${first}:${action} ${second}:${secondAction}${rest}`);
+      return addOriginComment(
+        order,
+        `order ${id} ${strength}: ${first}:${action} ${second}:${secondAction}${rest}`,
+      );
     }),
-    ...(fencingLevels.length > 0 ? [topology(fencingLevels)] : []),
+    ...(fencingLevels.length > 0 ? [renderFencingTopology(fencingLevels)] : []),
     // Alerts are written as XML, because the alert syntax of crmsh cannot set the IDs of recipients.
-    ...alerts.map((alert) => explained(alert, xmlStatement(alertXml(alert)))),
+    ...alerts.map((alert) => addOriginComment(alert, renderXmlStatement(renderAlertXml(alert)))),
   ];
-  const head = targetHead(plan, [...how, explainToken(plan)]).map(comment);
+  const head = renderHeaderComment(plan, [...how, explainToken(plan)]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-function statementOf(resource: Resource): string[] {
-  if (resource.kind === 'primitive') return primitive(resource);
+function renderResource(resource: Resource): string[] {
+  if (resource.kind === 'primitive') return renderPrimitive(resource);
   const { kind, id, meta } = resource;
   const inside = kind === 'group' ? resource.members.join(' ') : resource.of;
-  return statement([`${kind} ${id} ${inside}`, section('meta', meta)]);
+  return formatStatement([`${kind} ${id} ${inside}`, formatClause('meta', meta)]);
 }
 
-function primitive(resource: Primitive): string[] {
+function renderPrimitive(resource: Primitive): string[] {
   const { id, agent, attributes, attributesOnNodes = [], meta } = resource;
   const values = [{ attributes }, ...attributesOnNodes].flatMap((given) => Object.values(given.attributes));
-  if (!values.every(isCrmshWord)) return [xmlStatement(primitiveXml(resource))];
-  return statement([
+  if (!values.every(isCrmshWord)) return [renderXmlStatement(renderPrimitiveXml(resource))];
+  return formatStatement([
     `primitive ${id} ${agent}`,
-    section('params', attributes),
+    formatClause('params', attributes),
     ...attributesOnNodes.map((onNode) =>
-      section(`params 1: rule #uname eq ${onNode.node}`, onNode.attributes),
+      formatClause(`params 1: rule #uname eq ${onNode.node}`, onNode.attributes),
     ),
-    ...allOperations(resource).map(({ name, options }) => section(`op ${name}`, options)),
-    section('meta', meta),
+    ...listOperationsWithDefaults(resource).map(({ name, options }) => formatClause(`op ${name}`, options)),
+    formatClause('meta', meta),
   ]);
 }
 
-function location(constraint: Constraint): string {
+function renderLocationConstraint(constraint: Constraint): string {
   const { id, resource, kind, node } = constraint;
-  const [score] = Object.values(scoreOption(constraint));
+  const [score] = Object.values(scoreOptionOf(constraint));
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
   // crmsh has no syntax for several alternatives that are restricted to one node, so this rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
-    return xmlStatement(locationXml(constraint));
-  return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${ruleInWords(constraint)}`;
+    return renderXmlStatement(renderLocationXml(constraint));
+  return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${formatRuleCondition(constraint)}`;
 }
 
 /** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */
-function xmlStatement(lines: readonly string[]): string {
-  return `xml ${valuesAsWords(onOneLine(lines))}`;
+function renderXmlStatement(lines: readonly string[]): string {
+  return `xml ${valuesAsWords(joinIntoOneLine(lines))}`;
 }
 
 /** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */
-function topology(levels: readonly FencingLevel[]): string[] {
+function renderFencingTopology(levels: readonly FencingLevel[]): string[] {
   const parts = [...groupedBy(levels, ({ node }) => node)].map(([node, own]) => {
     const tried = own.sort((a, b) => a.level - b.level).map(({ devices }) => devices.join(','));
     return [`${node}:`, ...tried].join(' ');
   });
   return [
-    ...levels.map(({ origin }) => comment(whyLine(origin))),
-    ...statement(['fencing_topology', ...parts]),
+    ...levels.map(({ origin }) => formatComment(formatReasonWithSource(origin))),
+    ...formatStatement(['fencing_topology', ...parts]),
   ];
 }
 
 /** Formats a crmsh statement with each part on its own continuation line. */
-function statement(parts: readonly string[]): string[] {
+function formatStatement(parts: readonly string[]): string[] {
   const lines = parts.filter((line) => line !== '');
   return lines.map(
     (line, index) => `${index === 0 ? '' : '    '}${line}${index < lines.length - 1 ? ' \\' : ''}`,
   );
 }
 
-function section(keyword: string, values: Readonly<Record<string, string>>): string {
+function formatClause(keyword: string, values: Readonly<Record<string, string>>): string {
   const words = Object.entries(values).map(([name, value]) => `${name}=${quoteCrmsh(value)}`);
   return words.length > 0 ? [keyword, ...words].join(' ') : '';
 }
@@ -121,7 +124,7 @@ function section(keyword: string, values: Readonly<Record<string, string>>): str
  * Formats a crmsh comment. crmsh stores it as an XML comment, so double hyphens are removed. A trailing backslash is
  * defused, because it would continue the line.
  */
-function comment(text: string): string {
+function formatComment(text: string): string {
   return `# ${withoutHyphenPairs(text)}`.replace(/\\$/, '\\ .').trimEnd();
 }
 

@@ -4,10 +4,10 @@
  * escape, because YAML parsers do not combine surrogate pairs.
  */
 export function quoteYaml(text: string): string {
-  return `"${text.replace(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escaped)}"`;
+  return `"${text.replace(/["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, escapeYamlCharacter)}"`;
 }
 
-function escaped(character: string): string {
+function escapeYamlCharacter(character: string): string {
   if (character === '"' || character === '\\') return `\\${character}`;
   const code = (character.codePointAt(0) ?? 0).toString(16);
   return code.length > 4 ? `\\U${code.padStart(8, '0')}` : `\\u${code.padStart(4, '0')}`;

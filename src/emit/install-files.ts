@@ -4,7 +4,7 @@ import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
 
 /** Renders install-files.sh, which installs the agents and other files of a plan on the node where it runs. */
-export function installFilesScript({ files, nodes, sources, planId }: Plan): string {
+export function renderInstallFilesScript({ files, nodes, sources, planId }: Plan): string {
   const names = nodes.map(({ name }) => name);
   const differsByNode = files.some(({ node }) => node !== undefined);
   const paragraphs = [

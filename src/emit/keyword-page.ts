@@ -30,22 +30,26 @@ const columns = 92;
  * Renders the `kp2pcm explain` pages for a keyword, one for each block in which it can appear. Blocks in which the
  * keyword has the same meaning share a page.
  */
-export function keywordPages(placed: readonly PlacedKeyword[]): string {
+export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
   const pages = placed.map(({ path, spec }) => {
-    const known = [...facts(spec, tableAround(path)), ...inside(spec), ...inPacemaker(path, spec)];
+    const known = [
+      ...renderKeywordFacts(spec, findEnclosingTable(path)),
+      ...describeBlockContents(spec),
+      ...describePacemakerOutcome(path, spec),
+    ];
     return {
       head: wrapText(shapeInWords(spec), columns, '  ').join('\n'),
       body: [...wrapText(spec.meaning, columns), '', ...known].join('\n'),
       block: path.slice(0, -1).join('/'),
     };
   });
-  return sharedPages(pages, ([first, ...more]) =>
+  return mergeIdenticalPages(pages, ([first, ...more]) =>
     first === '' ? 'outside all blocks' : `in ${[first, ...more].join(', ')}`,
   );
 }
 
 /** Renders the `kp2pcm explain` pages for an option of a list entry, such as `brd`, in each list that accepts it. */
-export function tokenPages(word: string, lists: readonly PlacedKeyword[]): string {
+export function renderOptionPages(word: string, lists: readonly PlacedKeyword[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
     const found = spec.entry && findToken(entryShapes[spec.entry], word);
     if (!found) return [];
@@ -53,26 +57,26 @@ export function tokenPages(word: string, lists: readonly PlacedKeyword[]): strin
       { head: found.shape, body: wrapText(tokenInWords(found), columns).join('\n'), block: path.join('/') },
     ];
   });
-  return sharedPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
+  return mergeIdenticalPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
 }
 
-function sharedPages(
+function mergeIdenticalPages(
   pages: readonly { readonly head: string; readonly body: string; readonly block: string }[],
   whereOf: (blocks: readonly string[]) => string,
 ): string {
   return [...groupedBy(pages, ({ head, body }) => `${head}\n${body}`).values()]
     .map((same) => {
       const [{ head, body }] = same;
-      return [head, ...indented(whereOf(same.map(({ block }) => block))), '', body, ''].join('\n');
+      return [head, ...wrapAndIndent(whereOf(same.map(({ block }) => block))), '', body, ''].join('\n');
     })
     .join('\n');
 }
 
-function indented(text: string, indent = ''): string[] {
+function wrapAndIndent(text: string, indent = ''): string[] {
   return wrapText(text, columns - 2, indent).map((line) => `  ${line}`);
 }
 
-function facts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
+function renderKeywordFacts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
   const spellings = siblings.filter(({ aliasOf }) => aliasOf === spec.keyword).map(({ keyword }) => keyword);
   const weights =
     spec.entry === 'track' && isTrackKeyword(spec.keyword) ? trackWeights[spec.keyword] : undefined;
@@ -90,22 +94,22 @@ function facts(spec: DirectiveSpec, siblings: DirectiveTable): string[] {
     ['Note', spec.notes],
   ];
   return rows.flatMap(([label, text]) =>
-    text === undefined ? [] : indented(`${label.padEnd(10)}${text}`, ' '.repeat(10)),
+    text === undefined ? [] : wrapAndIndent(`${label.padEnd(10)}${text}`, ' '.repeat(10)),
   );
 }
 
 /** Returns the lines that describe what a block may contain: its keywords, or the options of its entries. */
-function inside({ children, entry, body }: DirectiveSpec): string[] {
-  if (children) return ['', 'Contains:', ...indented(children.map(({ keyword }) => keyword).join(' '))];
-  if (entry) return ['', ...entryLines(entryShapes[entry])];
+function describeBlockContents({ children, entry, body }: DirectiveSpec): string[] {
+  if (children) return ['', 'Contains:', ...wrapAndIndent(children.map(({ keyword }) => keyword).join(' '))];
+  if (entry) return ['', ...describeEntrySyntax(entryShapes[entry])];
   return body === 'words' ? ['', 'Contains a list of words. Line breaks between them do not matter.'] : [];
 }
 
-function entryLines({ form, tokens, unknownWord, notes }: EntryShape): string[] {
+function describeEntrySyntax({ form, tokens, unknownWord, notes }: EntryShape): string[] {
   const other = tokens.length === 0 ? [] : [`Any other word ${unknownWord}.`];
   return [
     ...wrapText(`Each line: ${form}`, columns, '  '),
-    ...tokens.flatMap((token) => indented(`${token.shape}: ${tokenInWords(token)}`, '    ')),
+    ...tokens.flatMap((token) => wrapAndIndent(`${token.shape}: ${tokenInWords(token)}`, '    ')),
     ...other,
     ...(notes === undefined
       ? []
@@ -113,14 +117,14 @@ function entryLines({ form, tokens, unknownWord, notes }: EntryShape): string[] 
   ];
 }
 
-function inPacemaker(path: readonly string[], { until }: DirectiveSpec): string[] {
+function describePacemakerOutcome(path: readonly string[], { until }: DirectiveSpec): string[] {
   if (until !== undefined) return [];
   const { reason, wayOut } = defaultOutcomeOf(path);
   const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
   const ends = listPossibleOutcomes(path)
     .join(', ')
     .replace(/, ([^,]+)$/, ' or $1, depending on the configuration');
-  return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => indented(text))];
+  return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => wrapAndIndent(text))];
 }
 
 /** Finds the keywords whose path ends with the given word, such as `priority` or `vrrp_instance/priority`. */
@@ -129,13 +133,13 @@ export function findKeywords(word: string): PlacedKeyword[] {
 }
 
 /** Finds the list keywords whose entries accept an option. For example, virtual_ipaddress accepts `brd`. */
-export function listsKnowing(word: string): PlacedKeyword[] {
+export function findListsWithOption(word: string): PlacedKeyword[] {
   return placedKeywords().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
 }
 
 /** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
 export function suggestOption(word: string): string | undefined {
-  return listsKnowing(`-${word}`).length > 0 ? `-${word}` : undefined;
+  return findListsWithOption(`-${word}`).length > 0 ? `-${word}` : undefined;
 }
 
 /** Suggests the paths of keywords that resemble an unknown word. The list is empty if no keyword is similar. */
@@ -143,7 +147,7 @@ export function suggestKeywords(word: string): readonly string[] {
   const parts = word.split('/');
   const last = parts.at(-1) ?? '';
   if (last === '') return [];
-  const inBlock = suggestKeyword(last, parts.length > 1 ? tableAround(parts) : []);
+  const inBlock = suggestKeyword(last, parts.length > 1 ? findEnclosingTable(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
   const homes = suggestElsewhere(last);
   if (homes.length > 0)
@@ -157,7 +161,7 @@ export function suggestKeywords(word: string): readonly string[] {
 }
 
 /** Returns the keyword table of the block that contains the last keyword of a path. */
-function tableAround(path: readonly string[]): DirectiveTable {
+function findEnclosingTable(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)
     .reduce<DirectiveTable>((table, keyword) => lookUp(table, keyword)?.children ?? [], rootTable);

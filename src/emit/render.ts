@@ -54,7 +54,14 @@ export function renderTemplate(name: TemplateName, view: object): string {
 }
 
 const handlebars = Handlebars.create();
-handlebars.registerHelper({ sh, comment, md, literal, fenced, verbatim });
+handlebars.registerHelper({
+  sh: quoteShellWord,
+  comment: checkCommentLine,
+  md: escapeSentence,
+  literal,
+  fenced: checkFencedLine,
+  verbatim: checkHereDocument,
+});
 
 function registerPartials(partials: (typeof migrate)['partials']): void {
   for (const [name, template] of Object.entries(partials)) {
@@ -65,7 +72,7 @@ function registerPartials(partials: (typeof migrate)['partials']): void {
 }
 
 /** The template helper `{{sh word}}` quotes a value as one word of a shell command. */
-function sh(word: unknown): string {
+function quoteShellWord(word: unknown): string {
   if (!isCommandWord(word)) throw new TypeError(`not a word for the shell: ${JSON.stringify(word)}`);
   return quoteWord(word);
 }
@@ -80,7 +87,7 @@ function isCommandWord(value: unknown): value is CommandWord {
  * The template helper `{{comment text}}` writes the rest of a `#` line. It rejects line breaks, because a second line
  * would run as code.
  */
-function comment(text: unknown): string {
+function checkCommentLine(text: unknown): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is refused
   if (typeof text !== 'string' || /[\u0000-\u0008\u000a-\u001f\u007f\u2028\u2029]/.test(text)) {
     throw new TypeError(`not one line for a comment: ${JSON.stringify(text)}`);
@@ -93,8 +100,8 @@ function comment(text: unknown): string {
  * table cell. Text between two backticks stays a code span, unless it contains a bar or the backticks are inside a
  * word.
  */
-function md(text: unknown): string {
-  const parts = oneLine(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
+function escapeSentence(text: unknown): string {
+  const parts = collapseWhitespace(text).split(/((?<![\p{L}\p{N}\\`])`[^`|]+`(?![\p{L}\p{N}`]))/u);
   return parts.map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part))).join('');
 }
 
@@ -103,10 +110,10 @@ function md(text: unknown): string {
  * backticks are escaped too.
  */
 export function literal(text: unknown): string {
-  return escapeMarkdown(oneLine(text));
+  return escapeMarkdown(collapseWhitespace(text));
 }
 
-function oneLine(text: unknown): string {
+function collapseWhitespace(text: unknown): string {
   if (typeof text !== 'string') throw new TypeError(`not a text: ${JSON.stringify(text)}`);
   return text.replace(/\s+/g, ' ');
 }
@@ -127,7 +134,7 @@ function escapeMarkdown(text: string): string {
  * The template helper `{{fenced text}}` writes one line of a fenced Markdown block. It rejects text that would end the
  * block.
  */
-function fenced(text: unknown): string {
+function checkFencedLine(text: unknown): string {
   if (typeof text !== 'string' || /\n|^\s*(?:```|~~~)/.test(text)) {
     throw new TypeError(`not one line for a fenced block: ${JSON.stringify(text)}`);
   }
@@ -138,7 +145,7 @@ function fenced(text: unknown): string {
  * The template helper `{{verbatim text "END"}}` writes whole lines into a here-document with a quoted delimiter, where
  * the shell expands nothing.
  */
-function verbatim(text: unknown, delimiter: unknown): string {
+function checkHereDocument(text: unknown, delimiter: unknown): string {
   if (typeof text !== 'string' || typeof delimiter !== 'string') throw new TypeError('not a text');
   if (text.includes('\0')) throw new RangeError('a here-document cannot hold a NUL character');
   if (!text.endsWith('\n')) throw new RangeError('the last line of a here-document needs its end');

@@ -40,18 +40,20 @@ export function reportChecks({ resources, constraints }: Pick<Plan, 'resources' 
       ({ resource: group, node, origin }) =>
         `${group}${node === undefined ? '' : ` on ${node}`}: ${origin.why}`,
     );
-    return [{ id, what: what(attributes), timing: timingInWords(resource), effects: [...new Set(effects)] }];
+    return [
+      { id, what: what(attributes), timing: describeCheckTiming(resource), effects: [...new Set(effects)] },
+    ];
   });
 }
 
-function timingInWords({ agent, operations, attributes }: Primitive): string {
+function describeCheckTiming({ agent, operations, attributes }: Primitive): string {
   const monitor = operations.find(({ name }) => name === 'monitor');
-  const consecutive = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
+  const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   // The watcher process reports a link change immediately. In plans of earlier releases, it also watched files and
   // processes.
   if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
-  return `every ${every ?? '?'}${consecutive('fall', fall)}${consecutive('rise', rise)}`;
+  return `every ${every ?? '?'}${formatThreshold('fall', fall)}${formatThreshold('rise', rise)}`;
 }

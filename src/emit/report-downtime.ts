@@ -30,7 +30,7 @@ export function reportDowntime(plan: Plan) {
     nodeFailure: secondsInWords(failoverMs),
     pause: secondsInWords(Math.floor((tokenMs * pauseFactor) / 100) * 100),
     isFenced: fencing === 'devices',
-    awaited: listOf(awaitedResources(plan)),
+    awaited: listOf(listResourcesBeforeVips(plan)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
@@ -40,7 +40,7 @@ export function reportDowntime(plan: Plan) {
  * Lists the resources that a VIP must wait for: services that start before it in its group, and databases that must be
  * promoted first.
  */
-function awaitedResources(plan: Plan): string[] {
+function listResourcesBeforeVips(plan: Plan): string[] {
   const { services } = contentsOf(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
     const members = primitivesIn(plan, group);

@@ -69,7 +69,7 @@ export function manualFatesWithoutStep({ fates, manualSteps }: Pick<Plan, 'fates
 }
 
 /** Formats source locations without duplicates, such as `lb1.conf:3, lb2.conf:4`. */
-export function placesInWords(places: readonly Place[]): string {
+export function formatSourceLines(places: readonly Place[]): string {
   const named = [...new Set(places.map(lineOf))];
   const more = named.length - listedDirectives;
   return named.slice(0, listedDirectives).join(', ') + (more > 0 ? ` and ${more} more` : '');
@@ -81,15 +81,18 @@ export function placesInWords(places: readonly Place[]): string {
  */
 export function reportApproximations(plan: Plan) {
   const told = new Set(plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [placeKey(fate)] : [])));
-  const isTold = ({ from }: Origin) => from.length > 0 && from.every((place) => told.has(placeKey(place)));
-  const found = originsOf(plan).filter(([, origin]) => origin.fidelity === 'approximate' && !isTold(origin));
+  const isAlreadyListed = ({ from }: Origin) =>
+    from.length > 0 && from.every((place) => told.has(placeKey(place)));
+  const found = listElementOrigins(plan).filter(
+    ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
+  );
   return [...groupedBy(found, ([, { why }]) => why)].map(([why, all]) => ({
     why,
     elements: all.map(([name, { from }]) => ({ name, places: filesInWords(from) })),
   }));
 }
 
-function originsOf({ cluster, properties, resources, constraints }: Plan): [string, Origin][] {
+function listElementOrigins({ cluster, properties, resources, constraints }: Plan): [string, Origin][] {
   const { name, token, quorum, fencing } = cluster.origins;
   return [
     ['cluster name', name],
@@ -98,11 +101,11 @@ function originsOf({ cluster, properties, resources, constraints }: Plan): [stri
     ['fencing', fencing],
     ...properties.map((property): [string, Origin] => [`property ${property.name}`, property.origin]),
     ...resources.map((resource): [string, Origin] => [`resource ${resource.id}`, resource.origin]),
-    ...constraints.map((constraint): [string, Origin] => [nameOf(constraint), constraint.origin]),
+    ...constraints.map((constraint): [string, Origin] => [describeConstraint(constraint), constraint.origin]),
   ];
 }
 
-function nameOf(constraint: Constraint): string {
+function describeConstraint(constraint: Constraint): string {
   if (constraint.kind === 'avoids') return `${constraint.resource} avoids ${constraint.node}`;
   if (constraint.kind !== 'prefers') return `rule ${constraint.id}`;
   return `${constraint.resource} prefers ${constraint.node} with ${constraint.score}`;

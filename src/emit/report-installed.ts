@@ -1,7 +1,7 @@
 import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
 import { checkerUnit } from '../mapping/checker-unit.ts';
 import { contentsOf, profileOf } from '../plan/contents.ts';
-import { linkTimers } from '../plan/failover-time.ts';
+import { computeLinkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';
 import { corosyncLinks } from './commands.ts';
 import { listOf } from './report-instances.ts';
@@ -59,7 +59,7 @@ const fastUses: Readonly<Record<string, string>> = {
   'track-interface': 'monitors links',
 };
 
-function describeUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
+function describeAgentUse(plan: Plan, { origin }: Primitive, offer: CheckOffer | undefined) {
   const fastUse = profileOf(plan) === 'fast' ? entryIn(fastUses, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = entryIn(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
@@ -72,7 +72,7 @@ function reportOwnAgents(plan: Plan) {
   const paths = new Map(plan.fates.map((fate) => [lineOf(fate), fate.path]));
   const uses = contentsOf(plan)
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))
-    .map((resource) => ({ resource, ...describeUse(plan, resource, offers.get(resource.id)) }));
+    .map((resource) => ({ resource, ...describeAgentUse(plan, resource, offers.get(resource.id)) }));
   const fifoLines = uses.flatMap(({ resource: { origin } }) =>
     origin.rule === 'notify-fifo' ? origin.from : [],
   );
@@ -90,7 +90,7 @@ function reportOwnAgents(plan: Plan) {
 }
 
 /** Lists the processes that run permanently on the nodes in addition to Corosync, Pacemaker and pcsd. */
-function reportResidents(plan: Plan): string[] {
+function listBackgroundProcesses(plan: Plan): string[] {
   const { primitives } = contentsOf(plan);
   const hasReader = primitives.some(
     ({ agent, attributes }) => agent === 'ocf:kp2pcm:fifo' && 'script' in attributes,
@@ -112,16 +112,16 @@ function reportResidents(plan: Plan): string[] {
 /** Returns the data for the "What changes on the nodes" section of the report. */
 export function reportInstalled(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
-  const assign = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
+  const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
   const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');
   return {
     ownAgents: reportOwnAgents(plan),
-    residents: reportResidents(plan).join('; '),
+    residents: listBackgroundProcesses(plan).join('; '),
     tokenMs: `${cluster.tokenMs}`,
-    linkTimers: Object.entries(linkTimers(cluster.tokenMs, corosyncLinks(nodes)))
-      .map(assign)
+    linkTimers: Object.entries(computeLinkTimers(cluster.tokenMs, corosyncLinks(nodes)))
+      .map(formatSetting)
       .join(', '),
-    pacemakerTimers: timers.map(({ name, value }) => assign([name, value])).join(', '),
+    pacemakerTimers: timers.map(({ name, value }) => formatSetting([name, value])).join(', '),
     hasShortFencedToken: cluster.fencing === 'devices' && cluster.tokenMs < 3000,
     hasScripts: scripts.length > 0,
   };

@@ -14,13 +14,13 @@ export function reportInstances(plan: Plan) {
   const resources = new Map(followed.map(({ group, resource }) => [group, resource]));
   return instances.map((instance) => ({
     group: instance.group,
-    keepalived: nameInWords(instance),
+    keepalived: describeVrrpNames(instance),
     placement: resources.has(instance.group)
       ? `the node where ${resources.get(instance.group)} is promoted`
-      : placementInWords(plan, instance),
+      : describePlacement(plan, instance),
     addresses: instance.addresses.map((held) => ({
       address: `${held.address}/${held.prefixLength}`,
-      interfaces: interfacesInWords(held),
+      interfaces: describeInterfaces(held),
     })),
   }));
 }
@@ -29,7 +29,7 @@ export function reportInstances(plan: Plan) {
  * Describes where a group runs, such as `lb1 (priority 150). It fails over to lb2 (priority 100). It fails back when
  * lb1 recovers`.
  */
-function placementInWords(plan: Plan, instance: PlanInstance): string {
+function describePlacement(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
   const holders = usualNodes(plan, instance);
   const [first, ...others] = usualRanking(plan, instance);
@@ -42,18 +42,18 @@ function placementInWords(plan: Plan, instance: PlanInstance): string {
   );
   const why = isByWeights ? ', plus the weights of its checks' : '';
   return [
-    `${holders.length > 1 ? either : holders[0]} (priority ${priorityInWords(first)}${why})`,
+    `${holders.length > 1 ? either : holders[0]} (priority ${formatPriority(first)}${why})`,
     ...(spare.length > 0
       ? [
-          `It fails over to ${spare.map((holder) => `${holder.node} (priority ${priorityInWords(holder)})`).join(', ')}`,
+          `It fails over to ${spare.map((holder) => `${holder.node} (priority ${formatPriority(holder)})`).join(', ')}`,
         ]
       : []),
     ...(never.length > 0 ? [`It never runs on ${listOf(never)}`] : []),
-    ...returnInWords(instance, holders),
+    ...describeFailback(instance, holders),
   ].join('. ');
 }
 
-function priorityInWords(member: PlanInstanceNode | undefined): string {
+function formatPriority(member: PlanInstanceNode | undefined): string {
   return `${member?.priority ?? 'unknown'}`;
 }
 
@@ -61,7 +61,7 @@ function priorityInWords(member: PlanInstanceNode | undefined): string {
  * Describes whether a group fails back. If several nodes share the highest score, it moves only when a check changes a
  * score.
  */
-function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
+function describeFailback({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
   if (nodes.length < 2) return [];
   if (!preempts) return ['It does not fail back after a failover'];
   return [
@@ -72,7 +72,7 @@ function returnInWords({ preempts, nodes }: PlanInstance, holders: readonly stri
 }
 
 /** Describes the Keepalived origin of a resource group, such as `sync group of VI_1, VI_2; VRID 51, 52`. */
-function nameInWords({ group, instances, syncGroup, virtualRouterIds }: PlanInstance): string {
+function describeVrrpNames({ group, instances, syncGroup, virtualRouterIds }: PlanInstance): string {
   const name = syncGroup ?? instances.join(', ');
   return [
     ...(name === group ? [] : [name]),
@@ -81,7 +81,7 @@ function nameInWords({ group, instances, syncGroup, virtualRouterIds }: PlanInst
   ].join('; ');
 }
 
-function interfacesInWords({ interfaces }: PlanAddress): string {
+function describeInterfaces({ interfaces }: PlanAddress): string {
   const names = [...new Set(Object.values(interfaces))];
   if (names.length < 2) return names[0] ?? 'unknown';
   return Object.entries(interfaces)
@@ -166,15 +166,17 @@ const drawnAddresses = 6;
 export function drawCluster(plan: Plan): string[] {
   const { clones, services, fenceDevices } = contentsOf(plan);
   const everywhere = clones.flatMap(({ of }) =>
-    services.filter(({ id }) => id === of).map((service) => `o ${serviceInWords(service)}`),
+    services.filter(({ id }) => id === of).map((service) => `o ${describeService(service)}`),
   );
   const drawn = plan.instances.slice(0, drawnInstances);
   const boxes = plan.nodes.map(({ name, addresses }): readonly string[] => {
-    const devices = fenceDevices.filter((device) => hostsOf(device).includes(name)).map(({ id }) => id);
+    const devices = fenceDevices
+      .filter((device) => listFencedNodes(device).includes(name))
+      .map(({ id }) => id);
     return [
       [name, ...addresses.slice(0, 1)].join('  '),
       devices.length === 0 ? '' : `X ${devices.join(', ')}`,
-      ...drawn.flatMap((instance) => instanceLines(instance, name, plan)),
+      ...drawn.flatMap((instance) => drawGroup(instance, name, plan)),
       ...everywhere,
     ];
   });
@@ -208,8 +210,8 @@ export function signsIn(drawing: readonly string[]) {
  * Returns the lines for one resource group in the box of one node. The active node shows the group's members. Other
  * nodes get blank lines instead, so that the boxes line up.
  */
-function instanceLines(instance: PlanInstance, node: string, plan: Plan): string[] {
-  const inside = membersOf(instance, plan);
+function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
+  const inside = drawGroupMembers(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
   const holders = usualNodes(plan, instance);
@@ -218,23 +220,23 @@ function instanceLines(instance: PlanInstance, node: string, plan: Plan): string
 }
 
 /** Returns one line for each VIP and service of a resource group, in start order. */
-function membersOf({ group, addresses }: PlanInstance, plan: Plan): string[] {
+function drawGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
   const held = groupedBy(addresses, ({ resource }) => resource);
   const lines = primitivesIn(plan, group).flatMap(
     (member) =>
       held.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
-      `    ${serviceInWords(member)}`,
+      `    ${describeService(member)}`,
   );
   if (lines.length <= drawnAddresses + 1) return lines;
   return [...lines.slice(0, drawnAddresses), `    and ${lines.length - drawnAddresses} more`];
 }
 
-function serviceInWords({ id, agent }: Primitive): string {
+function describeService({ id, agent }: Primitive): string {
   return `${id} (${agent.split(':').at(-1)})`;
 }
 
 /** Returns the names of the nodes that a fence device can fence. */
-function hostsOf({
+function listFencedNodes({
   attributes: { pcmk_host_list: list = '', pcmk_host_map: map = '' },
 }: Primitive): string[] {
   return [...list.split(' '), ...map.split(';').map((entry) => entry.replace(/:.*/, ''))];
@@ -242,15 +244,15 @@ function hostsOf({
 
 /** Draws boxes side by side. Each box is a list of its title, the caption below it, and its content lines. */
 function drawRow(boxes: readonly (readonly string[])[], width: number): string[] {
-  const across = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
-  const edge = across(() => `+${'-'.repeat(width + 2)}+`);
+  const joinBoxes = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
+  const edge = joinBoxes(() => `+${'-'.repeat(width + 2)}+`);
   const height = Math.max(...boxes.map(({ length }) => length));
   const content = Array.from({ length: height - 2 }, (_, row) =>
-    across((lines) => `| ${fitted(lines[row + 2], width)} |`),
+    joinBoxes((lines) => `| ${padOrTruncate(lines[row + 2], width)} |`),
   );
-  const below = across(([, text]) => `  ${fitted(text, width)}  `);
+  const below = joinBoxes(([, text]) => `  ${padOrTruncate(text, width)}  `);
   return [
-    across(([title]) => `  ${fitted(title, width)}  `),
+    joinBoxes(([title]) => `  ${padOrTruncate(title, width)}  `),
     edge,
     ...content.filter((line) => /[^| ]/.test(line)),
     edge,
@@ -258,7 +260,7 @@ function drawRow(boxes: readonly (readonly string[])[], width: number): string[]
   ];
 }
 
-function fitted(text = '', width: number): string {
+function padOrTruncate(text = '', width: number): string {
   let shown = visibleLine(text);
   if (displayWidth(shown) > width) {
     while (displayWidth(shown) > width - 1) shown = shown.slice(0, -1);

@@ -21,8 +21,8 @@ export function reportNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   return contentsOf(plan).notifiers.flatMap(({ group, agent }) =>
     Object.entries(times).flatMap(([event, when]) =>
-      [...groupedBy(nodes, (node) => commandInWords(event, node, agent))].flatMap(([command, own]) => {
-        const [name = group] = quotedWordsOn(agent.attributes['name'], own[0]);
+      [...groupedBy(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(([command, own]) => {
+        const [name = group] = readQuotedWordsForNode(agent.attributes['name'], own[0]);
         const of = own.length === nodes.length ? name : `${name} on ${own.join(', ')}`;
         return command === '' ? [] : [{ of, when, command }];
       }),
@@ -36,12 +36,13 @@ export function reportNotifyScripts(plan: Plan) {
  */
 export function exampleCall(plan: Plan): string {
   for (const { agent } of contentsOf(plan).notifiers) {
-    const words = (parameter: string) => quotedWordsOn(agent.attributes[parameter], plan.nodes[0]?.name);
-    if (words('notify').length === 0) continue;
+    const readParameter = (parameter: string) =>
+      readQuotedWordsForNode(agent.attributes[parameter], plan.nodes[0]?.name);
+    if (readParameter('notify').length === 0) continue;
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
-    const priority = type === 'GROUP' ? ['0'] : words('priority');
-    return [...words('notify'), type, ...words('name'), 'MASTER', ...priority].join(' ');
+    const priority = type === 'GROUP' ? ['0'] : readParameter('priority');
+    return [...readParameter('notify'), type, ...readParameter('name'), 'MASTER', ...priority].join(' ');
   }
   return '';
 }
@@ -56,23 +57,26 @@ const releasingEvents = ['backup', 'fault', 'stop'];
  */
 export function reportUnstopped(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
-  const listOf = (events: readonly string[]) =>
+  const formatScriptNames = (events: readonly string[]) =>
     events
-      .map(parameterOf)
+      .map(toNotifyParameter)
       .join(', ')
       .replace(/, (?=\w+$)/, ' and ');
   const { notifiers, locations } = contentsOf(plan);
   return notifiers.flatMap(({ group, agent }) => {
     const bans = (locations.get(group) ?? []).filter(({ kind }) => kind === 'avoids');
     const members = nodes.filter((name) => !bans.some(({ node }) => node === name));
-    const runs = (node: string, event: string) => argvOn(node, event, agent).length > 0;
-    const isUndoneSomewhere = members.some((node) => releasingEvents.some((event) => runs(node, event)));
+    const hasScript = (node: string, event: string) => parseNotifyCommand(node, event, agent).length > 0;
+    const isUndoneSomewhere = members.some((node) => releasingEvents.some((event) => hasScript(node, event)));
     const incomplete = members
-      .filter((node) => runs(node, 'backup') || (runs(node, 'master') && isUndoneSomewhere))
-      .map((node) => ({ node, lacks: listOf(releasingEvents.filter((event) => !runs(node, event))) }))
+      .filter((node) => hasScript(node, 'backup') || (hasScript(node, 'master') && isUndoneSomewhere))
+      .map((node) => ({
+        node,
+        lacks: formatScriptNames(releasingEvents.filter((event) => !hasScript(node, event))),
+      }))
       .filter(({ lacks }) => lacks !== '');
     return [...groupedBy(incomplete, ({ lacks }) => lacks)].map(([lacks, alike]) => {
-      const [name = group] = quotedWordsOn(agent.attributes['name'], alike[0].node);
+      const [name = group] = readQuotedWordsForNode(agent.attributes['name'], alike[0].node);
       const on = alike.length === members.length ? '' : ` on ${alike.map(({ node }) => node).join(', ')}`;
       return { of: `${name}${on}`, lacks };
     });
@@ -88,47 +92,55 @@ export function isOfNotifyScript({ path }: Pick<Fate, 'path'>): boolean {
  * Formats the command of a notify script, including the arguments that the agent appends. Example: `/etc/up.sh 'two
  * words' INSTANCE VI_1 STATE PRIORITY (as root)`.
  */
-function commandInWords(event: string, node: string, { attributes }: Primitive): string {
-  const parameter = parameterOf(event);
-  const command = quotedWordsOn(attributes[parameter], node);
+function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
+  const parameter = toNotifyParameter(event);
+  const command = readQuotedWordsForNode(attributes[parameter], node);
   if (command.length === 0) return '';
-  const [user] = quotedWordsOn(attributes[`${parameter}_user`] ?? attributes['user'], node);
+  const [user] = readQuotedWordsForNode(attributes[`${parameter}_user`] ?? attributes['user'], node);
   const told =
     event === 'any'
-      ? [attributes['type'] ?? 'INSTANCE', ...quotedWordsOn(attributes['name'], node), 'STATE PRIORITY']
+      ? [
+          attributes['type'] ?? 'INSTANCE',
+          ...readQuotedWordsForNode(attributes['name'], node),
+          'STATE PRIORITY',
+        ]
       : [];
   return [...command, ...told, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
 }
 
-const parameterOf = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
+const toNotifyParameter = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
 /** Returns the command that a notify resource runs on the given node for each event. */
 export function commandsOn(node: string, agent: Primitive) {
-  return Object.keys(times).map((event) => ({ id: agent.id, event, argv: argvOn(node, event, agent) }));
+  return Object.keys(times).map((event) => ({
+    id: agent.id,
+    event,
+    argv: parseNotifyCommand(node, event, agent),
+  }));
 }
 
 /**
  * Returns the unquoted arguments of a notify script on a node. Only single quotes are handled, which is enough for the
  * commands that kp2pcm recognises.
  */
-function argvOn(node: string, event: string, { attributes }: Primitive): string[] {
-  const words = (attributes[parameterOf(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
+function parseNotifyCommand(node: string, event: string, { attributes }: Primitive): string[] {
+  const words = (attributes[toNotifyParameter(event)] ?? '').matchAll(/'([^']*)'|(\S+)/g);
   const plain = [...words].map(([, quoted, word = '']) => quoted ?? word);
-  return wordsOn(plain, node);
+  return selectWordsForNode(plain, node);
 }
 
 /**
  * Splits an agent parameter into words and returns the words that apply to a node. The words keep their shell quotes.
  */
-function quotedWordsOn(text = '', node = ''): string[] {
-  return wordsOn(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
+function readQuotedWordsForNode(text = '', node = ''): string[] {
+  return selectWordsForNode(text.match(/(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+/g) ?? [], node);
 }
 
 /**
  * Selects the words that apply to a node from a per-node parameter. The default words come first. A word `@NODE` starts
  * the words for that node, and a literal leading `@` is written as `@@`.
  */
-function wordsOn(words: readonly string[], node: string): string[] {
+function selectWordsForNode(words: readonly string[], node: string): string[] {
   const own = words.slice(words.indexOf(`@${node}`) + 1);
   const next = own.findIndex((word) => /^@(?!@)/.test(word));
   return (next < 0 ? own : own.slice(0, next)).map((word) => word.replace(/^(['"]?)@@/, '$1@'));

@@ -31,7 +31,7 @@ function explainPolicy(
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = majorityOf(nodeCount);
-  const stop = explainStop(nodeCount, fencing, comparison);
+  const stop = explainStopPolicy(nodeCount, fencing, comparison);
   const partitions = {
     stop,
     freeze:
@@ -66,7 +66,11 @@ export function minorityInWords(
 
 const majorityOf = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;
 
-function explainStop(nodeCount: number, fencing: ClusterSettings['fencing'], comparison: string): string {
+function explainStopPolicy(
+  nodeCount: number,
+  fencing: ClusterSettings['fencing'],
+  comparison: string,
+): string {
   const majority = majorityOf(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'

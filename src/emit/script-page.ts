@@ -4,7 +4,7 @@ import { secondsInWords } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
-import { breakCommand, isLiteral, nodeWords, type ScriptCommand } from './command-words.ts';
+import { isLiteral, nodeWords, type ScriptCommand, wrapCommand } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
@@ -15,7 +15,7 @@ const width = 112;
 /**
  * Builds the template data for the first page of the scripts, which contains everything that is specific to the plan.
  */
-export function planPage(plan: Plan, pcs: PcsDialect) {
+export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
   const word = nodeWords(nodes);
   const commands = layOutCommands(plan, pcs);
@@ -24,10 +24,10 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
   return {
     planId,
     sources: visibleLine(plan.sources.join(', ')),
-    decisions: decisionsOf(plan).map((text) => wrapText(visibleLine(`- ${text}`), width, '  ')),
+    decisions: listNotesForAdministrator(plan).map((text) => wrapText(visibleLine(`- ${text}`), width, '  ')),
     installs: describeInstalledFiles(files),
     scores: wrapText(visibleLine(explainScores(plan)), width),
-    variables: nodeVariables(plan),
+    variables: listNodeVariables(plan),
     assumed: listAssumedNodes(plan),
     nodes: nodes.map(({ name }) => word(name)),
     profile: profileOf(plan),
@@ -37,9 +37,9 @@ export function planPage(plan: Plan, pcs: PcsDialect) {
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
-    clusterCommands: viewOf(commands.filter(({ step }) => step === 'cluster')),
-    planCommands: viewOf(commands.filter(({ step }) => step === 'configure')),
-    needs: needs.map(breakCommand),
+    clusterCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'cluster')),
+    planCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'configure')),
+    needs: needs.map(wrapCommand),
     literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** The plan-specific files to install on the nodes. Agents are excluded, because they go below the first page. */
     files: files
@@ -61,16 +61,16 @@ export function isAgent({ content }: Pick<PlanFile, 'content'>): boolean {
  * Lays out commands for a template: the arguments are split into lines, and each block of commands gets its heading as
  * a comment.
  */
-export function viewOf(commands: readonly ScriptCommand[]) {
+export function layOutCommandBlocks(commands: readonly ScriptCommand[]) {
   return commands.map(({ heading, words }, index) => ({
     isFirst: index === 0,
     comments: heading === undefined ? [] : wrapText(visibleLine(heading), width - 2),
-    lines: breakCommand(words),
+    lines: wrapCommand(words),
   }));
 }
 
 /** Returns the editable shell variables that hold the assumed node names at the top of the scripts. */
-export function nodeVariables({ nodes }: Plan) {
+export function listNodeVariables({ nodes }: Plan) {
   // The variables are padded, because shfmt aligns the trailing comments of adjacent lines.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
@@ -136,7 +136,7 @@ function explainScores({ instances }: Plan): string {
  * Returns short notes on what the administrator must accept or do before running migrate.sh. MIGRATION.md has the
  * details.
  */
-function decisionsOf(plan: Plan): string[] {
+function listNotesForAdministrator(plan: Plan): string[] {
   const { cluster, nodes, manualSteps } = plan;
   const before = manualSteps
     .filter(({ when }) => when === 'before')

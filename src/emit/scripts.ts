@@ -5,10 +5,10 @@ import type { Plan, PlanFile } from '../plan/plan.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 import type { Artefact, PcsDialect } from '../translation.ts';
 import { describeBuild, thisBuild } from './build-identity.ts';
-import { carryScript, formatPart, formatSection, lastLines, type Script } from './carried-scripts.ts';
+import { embedScript, formatPart, formatSection, lastLines, type Script } from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
-import { isAgent, planPage } from './script-page.ts';
+import { buildFirstPageView, isAgent } from './script-page.ts';
 import { partsOf, type ScriptName, scriptNames } from './script-parts.ts';
 
 /**
@@ -39,7 +39,7 @@ export function emitScripts(
   names: readonly ScriptName[] = scriptNames,
   pcs: PcsDialect = 'portable',
 ): Artefact[] {
-  const page = planPage(plan, pcs);
+  const page = buildFirstPageView(plan, pcs);
   const carried = (['rollback.sh', 'check.sh'] as const).filter(
     (name) => names.includes(name) || names.includes('migrate.sh'),
   );
@@ -62,7 +62,7 @@ interface Section {
 
 function layOutScript(
   name: ScriptName,
-  page: ReturnType<typeof planPage>,
+  page: ReturnType<typeof buildFirstPageView>,
   parts: readonly PartName[],
   more: readonly Section[] = [],
 ): Script {
@@ -72,7 +72,7 @@ function layOutScript(
     ...page,
     version: describeBuild(thisBuild),
     parts: wrapText(titles.join(', '), 112),
-    sum: sumOf(fixed),
+    sum: computeCachedChecksum(fixed),
   };
   return { name, page: renderTemplate(name, view), parts, fixed };
 }
@@ -82,13 +82,15 @@ function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: r
   const agents = plan.files.filter(isAgent);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
   return [
-    ...(agents.length > 0 ? [{ titles, text: formatSection('agents', installing(agents)) }] : []),
-    ...others.map((script) => ({ titles: [`text of ${script.name}`], text: carryScript(script, parts) })),
+    ...(agents.length > 0
+      ? [{ titles, text: formatSection('agents', renderInstallAgentsFunction(agents)) }]
+      : []),
+    ...others.map((script) => ({ titles: [`text of ${script.name}`], text: embedScript(script, parts) })),
   ];
 }
 
 /** Renders the shell function install_agents, which writes each agent from a here-document. */
-function installing(agents: readonly PlanFile[]): string {
+function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
   const end = 'KP2PCM_END_OF_FILE';
   const files = agents.map(
     ({ path, mode, content }) => `  install_file ${path} ${mode} <<'${end}'\n${content}${end}\n`,
@@ -102,7 +104,7 @@ const sums = new Map<string, string>();
  * Returns the checksum of a text, with caching. The cache stays small, because most plans share the same fixed script
  * parts.
  */
-function sumOf(text: string): string {
+function computeCachedChecksum(text: string): string {
   const sum = sums.get(text) ?? checksumOf(text);
   sums.set(text, sum);
   return sum;

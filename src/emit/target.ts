@@ -6,16 +6,16 @@ import type { Plan, Primitive } from '../plan/plan.ts';
 import { isXmlText } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
-import { ansibleVariables } from './ansible.ts';
+import { renderAnsibleVariables } from './ansible.ts';
 import { cibXml } from './cib.ts';
 import { isLiteral } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
-import { crmshConfiguration, isCrmshText } from './crmsh.ts';
-import { installFilesScript } from './install-files.ts';
+import { isCrmshText, renderCrmshConfiguration } from './crmsh.ts';
+import { renderInstallFilesScript } from './install-files.ts';
 import { renderTemplate } from './render.ts';
-import { nodeVariables, viewOf } from './script-page.ts';
+import { layOutCommandBlocks, listNodeVariables } from './script-page.ts';
 import { insertSecretVariables, listSecretVariables } from './secret-variables.ts';
-import { targetHead } from './target-head.ts';
+import { renderHeaderComment } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
 const how = [
@@ -27,30 +27,30 @@ const how = [
  * Renders configure.sh, which contains only the pcs commands that configure the resources. It reads secrets from their
  * files or variables.
  */
-function configureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
+function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   const commands = layOutCommands(plan, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
     // The header needs no instructions about secrets, because this script reads them itself.
-    head: targetHead(
+    head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...how, explainToken(plan)],
       'Set each variable below to the output of uname -n on that node.',
     ),
-    variables: nodeVariables(plan),
+    variables: listNodeVariables(plan),
     secrets: listSecretVariables(plan),
     literal: isLiteral(commands.flatMap(({ words }) => words)),
-    planCommands: viewOf(commands),
+    planCommands: layOutCommandBlocks(commands),
   });
 }
 
 const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => string>> = {
-  'configure.sh': configureScript,
+  'configure.sh': renderConfigureScript,
   'cib.xml': cibXml,
-  'configure.crm': crmshConfiguration,
-  'ha_cluster.yml': ansibleVariables,
-  'install-files.sh': installFilesScript,
+  'configure.crm': renderCrmshConfiguration,
+  'ha_cluster.yml': renderAnsibleVariables,
+  'install-files.sh': renderInstallFilesScript,
 };
 
 /**
@@ -78,12 +78,17 @@ export function emitTarget(plan: Plan, name: TargetName, pcs?: PcsDialect): Repo
         }),
       ),
   );
-  const lost = name === 'ha_cluster.yml' ? primitives.flatMap(nodeAttributesLost) : [];
+  const lost = name === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedNodeParameters) : [];
   return { value: refused.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...refused, ...lost] };
 }
 
 /** Warns if a resource has parameters that differ between nodes, because the Ansible role cannot set them. */
-function nodeAttributesLost({ id, agent, attributesOnNodes: [first] = [], origin }: Primitive): Diagnostic[] {
+function reportOmittedNodeParameters({
+  id,
+  agent,
+  attributesOnNodes: [first] = [],
+  origin,
+}: Primitive): Diagnostic[] {
   if (!first) return [];
   const isAddress = agent === 'ocf:heartbeat:IPaddr2';
   const without = isAddress

@@ -18,7 +18,7 @@ export class ElementIds {
    * letters, digits, `-`, `_` and `.`.
    */
   take(wanted: string): string {
-    const base = cleanId(wanted);
+    const base = toValidXmlId(wanted);
     for (let number = this.next.get(base) ?? 1; ; number++) {
       const id = number === 1 ? base : `${base}-${number}`;
       // IDs that differ only in case count as equal, because they are easily confused. `ID-clone` is reserved too,
@@ -46,7 +46,7 @@ export class ElementIds {
   }
 }
 
-function cleanId(wanted: string): string {
+function toValidXmlId(wanted: string): string {
   const clean = wanted.replace(/[^A-Za-z0-9_.-]+/g, '-').replace(/^-+|-+$/g, '');
   // The prefix `location-` is avoided, because pcs uses it for the IDs that it generates for constraints.
   return /^(?!location-)[A-Za-z_]/i.test(clean) ? clean : `id-${clean}`.replace(/-$/, '');

@@ -23,14 +23,14 @@ export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
  * Ranks a problem by severity: split brain (0), a node that can never take over (1), then the rest, such as an
  * ineffective check (2).
  */
-const rankOf = ({ code }: Diagnostic) =>
+const rankBySeverity = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
 export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFault[] {
   const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
   return faultsOnce(found)
-    .sort((one, other) => rankOf(one) - rankOf(other))
+    .sort((one, other) => rankBySeverity(one) - rankBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
       // The report prints the summary as a statement, so a trailing question is reworded.
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),

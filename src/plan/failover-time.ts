@@ -4,7 +4,7 @@
  * links, the timeout is shorter, so that traffic switches to another link before the token expires. libknet checks its
  * timers every 200 ms.
  */
-export function linkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
+export function computeLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
   return { ping_interval: '200', ping_timeout: `${timeoutMs}`, pong_count: '1' };
 }

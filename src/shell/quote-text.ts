@@ -31,7 +31,7 @@ export function quoteText(text: string): string {
   if (misleading.test(text)) {
     const parts = text
       .split(misleading)
-      .map((part, index) => (index % 2 === 1 ? asBytes(part) : part && quoteText(part)));
+      .map((part, index) => (index % 2 === 1 ? quoteAsOctalBytes(part) : part && quoteText(part)));
     return parts.join('');
   }
   // A text with apostrophes is easier to read in double quotes, provided that none of its characters is special there.
@@ -39,7 +39,7 @@ export function quoteText(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-function asBytes(text: string): string {
+function quoteAsOctalBytes(text: string): string {
   const bytes = [...new TextEncoder().encode(text)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`);
   return `"$(printf '${bytes.join('')}')"`;
 }
@@ -68,7 +68,7 @@ const hidden = /(?![\t\n])[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\u00a0]/gu;
  * Replaces invisible and control characters with their code points, such as `<U+001B>`. Tabs and line feeds are kept.
  */
 export function visibleText(text: string): string {
-  return text.replace(hidden, codePointName);
+  return text.replace(hidden, formatCodePoint);
 }
 
 /**
@@ -76,7 +76,7 @@ export function visibleText(text: string): string {
  * stays on one line.
  */
 export function visibleLine(text: string): string {
-  return visibleText(text).replace(/[\t\n]/g, codePointName);
+  return visibleText(text).replace(/[\t\n]/g, formatCodePoint);
 }
 
 /**
@@ -84,15 +84,15 @@ export function visibleLine(text: string): string {
  * so that the output is safe to print in a terminal.
  */
 export function visibleJson(value: unknown): string {
-  return `${JSON.stringify(value, null, 2).replace(hidden, jsonEscape)}\n`;
+  return `${JSON.stringify(value, null, 2).replace(hidden, escapeForJson)}\n`;
 }
 
 /** Returns the JSON escape of a character. A character above U+FFFF needs two escapes, one for each surrogate. */
-function jsonEscape(character: string): string {
+function escapeForJson(character: string): string {
   return character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-function codePointName(character: string): string {
+function formatCodePoint(character: string): string {
   const code = character.codePointAt(0) ?? 0;
   return `<U+${code.toString(16).toUpperCase().padStart(4, '0')}>`;
 }

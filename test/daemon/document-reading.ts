@@ -1,4 +1,4 @@
-import { addressText } from '../../src/emit/config-document.ts';
+import { formatAddress } from '../../src/emit/config-document.ts';
 import { parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { checkerProcess } from './ask-daemon.ts';
 import { folderPath, programPath } from './named-things.ts';
@@ -115,7 +115,7 @@ function shownAddress(
     ...(withVmac ? ['use_vmac'] : []),
     ...['scope', held.scope],
     ...(held.label === null ? [] : ['label', held.label]),
-    ...(peer === undefined ? [] : ['peer', `${addressText(parseIpAddress(peer))}/${prefixLength}`]),
+    ...(peer === undefined ? [] : ['peer', `${formatAddress(parseIpAddress(peer))}/${prefixLength}`]),
     ...flags('home', '-nodad', 'mngtmpaddr'),
     ...(held.noPrefixRoute ? ['noprefixroute'] : []),
     ...flags('autojoin'),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { virtualServerOf } from '../../src/emit/config-document.ts';
+import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
 import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
@@ -64,7 +64,9 @@ it('the file for the checkers is read as what the whole configuration is, or nam
       if (!file || file.unwritable.length > 0) return;
       compared += whole.virtualServers.length;
       const again = understandText(file.text).value;
-      expect(again.virtualServers.map(virtualServerOf)).toEqual(whole.virtualServers.map(virtualServerOf));
+      expect(again.virtualServers.map(virtualServerToJson)).toEqual(
+        whole.virtualServers.map(virtualServerToJson),
+      );
     }),
     { numRuns: 80 },
   );

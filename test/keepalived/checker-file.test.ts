@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Release } from '../../grammar/source/release.ts';
-import { virtualServerOf } from '../../src/emit/config-document.ts';
+import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { fixtureSubjects } from '../laws/subjects.ts';
@@ -94,7 +94,8 @@ virtual_server 198.51.100.1 80 {
   });
 
   it('is read as what the whole configuration is, in all fixtures', () => {
-    const served = (configuration: NodeConfiguration) => configuration.virtualServers.map(virtualServerOf);
+    const served = (configuration: NodeConfiguration) =>
+      configuration.virtualServers.map(virtualServerToJson);
     let compared = 0;
     for (const { name, input } of fixtureSubjects) {
       for (const { path } of input.nodes) {

@@ -6,7 +6,7 @@ import type { PcsDialect } from '../../translation.ts';
 import { argvOf, type CommandWord, quoteWord, type ScriptCommand } from '../command-words.ts';
 import { layOutCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
-import { placesInWords } from '../report-fates.ts';
+import { formatSourceLines } from '../report-fates.ts';
 import { insertSecretVariables } from '../secret-variables.ts';
 
 const lineWidth = 120;
@@ -20,20 +20,20 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   // The real node names are known only when the script runs.
   const namesCluster =
     plan.nodes.some(({ variable }) => variable) && plan.cluster.name === nameAfterNodes(plan.nodes);
-  const viewOfStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
+  const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
     commands
       .filter((command) => command.step === step)
       .map((command, index, all) => ({
         comments: wrapText(
-          explainCommand(command, findPlaces(plan, command, all[index + 1])),
+          explainCommand(command, findSourceLines(plan, command, all[index + 1])),
           lineWidth - '# '.length,
         ),
         lines: wrapWords(adapt(insertSecretVariables(plan, command.words))),
       }));
   return {
-    clusterCommands: viewOfStep('cluster', (words) => adaptClusterCommand(words, namesCluster)),
+    clusterCommands: layOutStep('cluster', (words) => adaptClusterCommand(words, namesCluster)),
     namesCluster,
-    planCommands: viewOfStep('configure', applyToFile),
+    planCommands: layOutStep('configure', redirectToCibFile),
   };
 }
 
@@ -41,7 +41,7 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
  * Returns the source lines of a command. A link monitor has none of its own and uses those of the next command, its
  * rule. A rule without source lines uses those of its group.
  */
-function findPlaces(
+function findSourceLines(
   plan: Plan,
   { words, from }: ScriptCommand,
   next: ScriptCommand | undefined,
@@ -57,7 +57,7 @@ function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): 
   // comment.
   const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
-  return visibleLine(from.length > 0 ? `${reason} (${placesInWords(from)})` : reason);
+  return visibleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
 }
 
 /**
@@ -72,7 +72,7 @@ function adaptClusterCommand(words: CommandWord[], namesCluster: boolean): Comma
   return words[2] === 'setup' ? [...written, '--start', '--wait=120'] : written;
 }
 
-function applyToFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
+function redirectToCibFile([program = '', ...rest]: CommandWord[]): CommandWord[] {
   return program === 'pcs' ? [program, '-f', 'new.xml', ...rest] : ['CIB_file=new.xml', program, ...rest];
 }
 

@@ -15,7 +15,7 @@ interface Obstacle {
 export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnostic[] = []): Diagnostic[] {
   if (profileOf(plan) === 'fast')
     return [
-      refuse({
+      reportObstacle({
         what: 'a plan of the fast profile',
         reason:
           'The agents of that profile need a background process that is written in Python. An output directory keeps its profile unless you pass --agents standard.',
@@ -25,14 +25,14 @@ export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnost
   const obstacles = [findAddressObstacles, findServiceObstacles, findSettingObstacles].flatMap((find) =>
     find(plan),
   );
-  obstacles.push(...findChecksOfKeepalived(diagnostics));
+  obstacles.push(...findChecksThatTestKeepalived(diagnostics));
   // Python agents are reported only if there is no other obstacle, because they usually belong to a feature that is
   // already reported.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
-  return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => refuse(first));
+  return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => reportObstacle(first));
 }
 
-function refuse({ what, reason, origin }: Obstacle): Diagnostic {
+function reportObstacle({ what, reason, origin }: Obstacle): Diagnostic {
   return report(pacemakerFindings.notPlain, {
     summary: `--plain cannot migrate ${what}`,
     detail: reason,
@@ -44,27 +44,27 @@ function refuse({ what, reason, origin }: Obstacle): Diagnostic {
 function findAddressObstacles(plan: Plan): Obstacle[] {
   const { addresses, byId, primitives } = contentsOf(plan);
   const obstacles: Obstacle[] = [];
-  const add = (id: string, what: string, reason: string) =>
+  const addObstacle = (id: string, what: string, reason: string) =>
     obstacles.push({ what, reason, origin: byId.get(id)?.origin });
   const virtualMac =
     'The VIP must be moved off an interface that Keepalived has created. Only the full script has the steps for that.';
   const sameAddress = groupedBy(addresses, ({ address }) => address);
   for (const { resource, address, leaves, interfaces } of addresses) {
-    if (leaves) add(resource, `${address}, which has use_${leaves}`, virtualMac);
+    if (leaves) addObstacle(resource, `${address}, which has use_${leaves}`, virtualMac);
     if (Object.values(interfaces).includes('lo'))
-      add(resource, `${address} on lo`, 'The plain rollback.sh uses lo to keep the VIPs up.');
+      addObstacle(resource, `${address} on lo`, 'The plain rollback.sh uses lo to keep the VIPs up.');
     if ((sameAddress.get(address)?.length ?? 0) > 1)
-      add(
+      addObstacle(
         resource,
         `${address} on several interfaces`,
         'The plain scripts expect each VIP on only one interface.',
       );
   }
   for (const { id, agent } of primitives)
-    if (agent === 'ocf:kp2pcm:vmac') add(id, `the virtual MAC address of ${id}`, virtualMac);
+    if (agent === 'ocf:kp2pcm:vmac') addObstacle(id, `the virtual MAC address of ${id}`, virtualMac);
   for (const { group, addresses: own } of plan.instances)
     if (own.length === 0)
-      add(group, `${group}, which has no VIP`, 'The plain scripts find the MASTER by its VIP.');
+      addObstacle(group, `${group}, which has no VIP`, 'The plain scripts find the MASTER by its VIP.');
   return obstacles;
 }
 
@@ -130,7 +130,7 @@ function findSettingObstacles(plan: Plan): Obstacle[] {
   return [...settings, ...overwrittenFiles];
 }
 
-function findChecksOfKeepalived(diagnostics: readonly Diagnostic[]): Obstacle[] {
+function findChecksThatTestKeepalived(diagnostics: readonly Diagnostic[]): Obstacle[] {
   return diagnostics
     .filter(({ code }) => code === pacemakerFindings.scriptAsksForKeepalived.code)
     .map(({ at }) => ({

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ansibleVariables } from '../../../src/emit/ansible.ts';
+import { renderAnsibleVariables } from '../../../src/emit/ansible.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
 import { vrrpPair } from '../../vrrp-instance.ts';
@@ -21,7 +21,7 @@ describe.skipIf(!requireTool('pcs'))('the role ha_cluster sets properties withou
     ['standard', false],
     ['fast', true],
   ] as const)('and pcs accepts all properties of the %s profile', (agents, hasDelay) => {
-    const text = ansibleVariables(planNodes(vrrpPair(), { agents }).plan);
+    const text = renderAnsibleVariables(planNodes(vrrpPair(), { agents }).plan);
     const { ha_cluster_cluster_properties: sets } = readVariables(text) as unknown as Variables;
     const settings = sets.flatMap(({ attrs }) => attrs.map(({ name, value }) => `${name}=${value}`));
     expect(settings).toContain('stonith-enabled=false');

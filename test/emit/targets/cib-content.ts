@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { allOperations } from '../../../src/emit/cib.ts';
+import { listOperationsWithDefaults } from '../../../src/emit/cib.ts';
 import type { Constraint, Plan, Resource } from '../../../src/plan/plan.ts';
 import { elementsOf, pairsOf, parseXml, type XmlElement } from '../../xml.ts';
 
@@ -45,7 +45,7 @@ function resourceOfPlan(resource: Resource) {
   if (kind === 'group') return { kind, id, members: resource.members, meta };
   if (kind === 'clone') return { kind, id, of: resource.of, meta };
   const { agent, attributes, attributesOnNodes: onNodes = [] } = resource;
-  const operations = allOperations(resource).map(({ name, options }) => ({ name, ...options }));
+  const operations = listOperationsWithDefaults(resource).map(({ name, options }) => ({ name, ...options }));
   return { kind, id, agent, attributes, onNodes, meta, operations: operations.sort(byName) };
 }
 
