@@ -21,7 +21,7 @@ export function isNodeName(name: string): boolean {
  */
 export function nodeNameOfFile(path: string): string | undefined {
   const base = path.split('/').at(-1) ?? '';
-  const stem = withoutEndings(base)
+  const stem = removeCopySuffixes(base)
     .replace(/^keepalived(?:\.conf)?[-_.]/, '')
     .replace(/[-_.]keepalived(?:\.conf)?$/, '');
   return genericFile.test(stem) ? undefined : stem;
@@ -36,12 +36,12 @@ const numberOrDate = /(\.conf)[-_.](?:\d{1,3}|\d{4}-?\d\d-?\d\d[\d_:T.-]*)$/i;
  * Removes extensions and copy suffixes from a file name, as in `lb1 (1).conf` or `lb1.conf.txt`. Text after `.conf` is
  * kept only for names like `keepalived.conf.lb1`, where it is the node name.
  */
-function withoutEndings(name: string): string {
+function removeCopySuffixes(name: string): string {
   const shorter = name
     .replace(/^(?!keepalived\.)(.+?)\.conf\b.*$/i, '$1')
     .replace(numberOrDate, '$1')
     .replace(copyMark, '');
-  return shorter === name ? name : withoutEndings(shorter);
+  return shorter === name ? name : removeCopySuffixes(shorter);
 }
 
 /** Derives a node name from the directories in a path: `lb1/etc/keepalived/keepalived.conf` gives `lb1`. */

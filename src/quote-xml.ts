@@ -15,7 +15,7 @@ export function isXmlText(text: string): boolean {
  */
 export function quoteXml(text: string): string {
   if (!isXmlText(text)) throw new RangeError('a value for XML holds a control character');
-  return `"${text.replace(/[&<>"\t\n\r]|[\p{Cf}\p{Zl}\p{Zp}]/gu, reference)}"`;
+  return `"${text.replace(/[&<>"\t\n\r]|[\p{Cf}\p{Zl}\p{Zp}]/gu, toCharacterReference)}"`;
 }
 
 /**
@@ -23,10 +23,10 @@ export function quoteXml(text: string): string {
  * programs that split their input at whitespace.
  */
 export function valuesAsWords(xml: string): string {
-  return xml.replace(/"[^"]*"/g, (value) => value.replace(/[^!-~]/gu, reference));
+  return xml.replace(/"[^"]*"/g, (value) => value.replace(/[^!-~]/gu, toCharacterReference));
 }
 
-function reference(character: string): string {
+function toCharacterReference(character: string): string {
   return `&#${character.codePointAt(0)};`;
 }
 

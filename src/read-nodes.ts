@@ -14,7 +14,7 @@ import { readStorage } from './keepalived/services/storage-commands.ts';
 import { actingScripts, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
 import { conditionsWithoutNode, withoutSuperseded } from './keepalived/words/one-mistake-one-message.ts';
-import { shownSources } from './shown-source.ts';
+import { maskSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
@@ -26,16 +26,23 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     const reading = readNode({ path, configId: name, files, release, ...includes });
     const { value: text } = reading;
     // If the reader reports an error, the text that it returns is incomplete.
-    const unread = fewEnough(reading.diagnostics);
+    const unread = limitMessages(reading.diagnostics);
     // None of the node's files could be read.
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
-    const has = (codes: ReadonlySet<string>) => reading.diagnostics.some(({ code }) => codes.has(code));
-    const other = notAConfiguration(text, named ? name : 'NODE', !has(doubtfulIncludes));
+    const hasMessage = (codes: ReadonlySet<string>) =>
+      reading.diagnostics.some(({ code }) => codes.has(code));
+    const other = notAConfiguration(text, named ? name : 'NODE', !hasMessage(doubtfulIncludes));
     if (other) return { name, path, text, unread: [other], diagnostics: [] };
     const ast = parse(text.logical);
     const file = path === '-' ? '<stdin>' : path;
-    const { value, ...said } = understand(ast.value, name, file, options.keepalived, has(missingIncludes));
-    const read = scriptsOf(node, files);
+    const { value, ...said } = understand(
+      ast.value,
+      name,
+      file,
+      options.keepalived,
+      hasMessage(missingIncludes),
+    );
+    const read = createScriptReader(node, files);
     const configuration: NodeConfiguration = {
       ...value,
       actingScripts: actingScripts(value, read),
@@ -43,10 +50,10 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
       scriptServices: guessScriptServices(value, read),
       storage: readStorage(value, read),
     };
-    const diagnostics = [...fewEnough(ast.diagnostics), ...fewEnough(said.diagnostics)];
+    const diagnostics = [...limitMessages(ast.diagnostics), ...limitMessages(said.diagnostics)];
     return { name, path, text, unread, configuration, diagnostics };
   });
-  const shared = sharedIncludes(alone);
+  const shared = reportSharedIncludes(alone);
   const readings = alone.map((reading, index) =>
     index === 0 ? { ...reading, unread: [reading.unread, shared].flat() } : reading,
   );
@@ -67,7 +74,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
         readerLines.flat(),
       ),
     ],
-    sources: shownSources(
+    sources: maskSources(
       readings.map(({ text }) => text),
       configurations,
     ),
@@ -78,7 +85,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
  * Returns a function that reads a script from the node's copied files. Scripts on the local machine are never read,
  * because they may differ from those on the node.
  */
-function scriptsOf({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
+function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
     const name = absoluteIncludes === 'own-tree' ? inOwnTree(path, script) : script;
@@ -105,7 +112,7 @@ type Reading = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
  * Reports included files that several nodes read from the same copy. One message covers all of them, because they
  * usually come from one directory.
  */
-function sharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
+function reportSharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
   const mains = new Set(nodes.map(({ path }) => path));
   const files = new Set(nodes.flatMap(({ text }) => [...text.sources.keys()]));
   const shared = [...files].flatMap((file) => {
@@ -125,19 +132,19 @@ function sharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
 }
 
 /** Keeps all errors, but limits the number of warnings and notes. */
-function fewEnough(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+function limitMessages(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   let others = 0;
   return diagnostics.filter(({ severity }) => severity === 'error' || ++others <= findingsPerStage);
 }
 
 /** Drops the suggested correction from a message if the corrected line would reveal a password in a command. */
-function withoutPassword(diagnostic: Diagnostic): Diagnostic {
+function dropSuggestionWithPassword(diagnostic: Diagnostic): Diagnostic {
   const { suggestion, ...others } = diagnostic;
   return suggestion && hasCommandPassword(suggestion.text) ? others : diagnostic;
 }
 
 /** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
 export function inOrder(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const sorted = withoutSuperseded(sortDiagnostics(diagnostics)).map(withoutPassword);
+  const sorted = withoutSuperseded(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }

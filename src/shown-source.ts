@@ -17,13 +17,13 @@ export const shownCharacters = 2000;
  * Returns the source files in the form that messages may quote. Passwords are masked after their keyword, in variable
  * definitions and in commands.
  */
-export function shownSources(
+export function maskSources(
   texts: readonly NodeText[],
   configurations: readonly NodeConfiguration[],
 ): ShownSource[] {
   const sources = new Map(texts.flatMap(({ sources: read }) => [...read]));
   const secrets = configurations.flatMap((configuration) => configuration.secrets);
-  const mask = maskOf(new Set(secrets.filter((secret) => secret.length >= shortestSecret)));
+  const mask = createSecretMasker(new Set(secrets.filter((secret) => secret.length >= shortestSecret)));
   return [...sources].map(([name, text]) => ({
     name,
     lines: text
@@ -37,7 +37,7 @@ export function shownSources(
  * Returns a function that masks every occurrence of the secrets in a line. The secrets are indexed by their first
  * characters, because comparing thousands of lines with thousands of passwords would take minutes.
  */
-function maskOf(secrets: ReadonlySet<string>): (line: string) => string {
+function createSecretMasker(secrets: ReadonlySet<string>): (line: string) => string {
   const lengths = new Map<string, Set<number>>();
   for (const secret of secrets) {
     const head = secret.slice(0, shortestSecret);

@@ -32,10 +32,10 @@ export function translateGiven(
   }: { readonly read?: ReadSettings | undefined; readonly bystander?: readonly string[] | undefined } = {},
   pure = translate,
 ): Translation {
-  const wrong = checkNames(input.nodes);
+  const wrong = checkNodeNames(input.nodes);
   if (wrong.length > 0) return { diagnostics: wrong, sources: [] };
   const options = { ...input.options, ...(read?.companion && { companion: read.companion }) };
-  const translation = withoutIdleNodes(pure({ ...input, options }), input.nodes, bystander);
+  const translation = rejectNodesWithoutInstance(pure({ ...input, options }), input.nodes, bystander);
   if (!read) return translation;
   const sources = [...translation.sources, ...read.sources];
   // If kp2pcm.yaml has errors, only the errors of the configurations are reported.
@@ -56,13 +56,13 @@ export function translateGiven(
  * keep all VIPs off that node.
  * The node is accepted if --bystander names it, or if its file is intact and two other nodes have every instance.
  */
-function withoutIdleNodes(
+function rejectNodesWithoutInstance(
   translation: Translation,
   nodes: readonly NodeInput[],
   bystanders: readonly string[] = [],
 ): Translation {
   const { plan, elections = [], ...refused } = translation;
-  if (!plan) return withCause(translation, nodes);
+  if (!plan) return addCauseOfMissingInstance(translation, nodes);
   const contenders = elections.flatMap((election) => election.contenders.map(({ node }) => node));
   const holders = new Set([...contenders, ...bystanders]);
   const hasFailover =
@@ -70,10 +70,10 @@ function withoutIdleNodes(
       elections.every((election) => election.contenders.some(({ node }) => node === name)),
     ).length > 1;
   const idle = nodes.filter(
-    ({ name, path }) => !holders.has(name) && !(hasFailover && isWhole(path, nodes, translation)),
+    ({ name, path }) => !holders.has(name) && !(hasFailover && isFileIntact(path, nodes, translation)),
   );
   if (contenders.length === 0 || idle.length === 0) return translation;
-  const problems = idle.map((node) => idleNode(node, translation));
+  const problems = idle.map((node) => reportNodeWithoutInstance(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
   // The remaining messages are dropped, because they describe a plan that will not be written.
@@ -85,7 +85,7 @@ function withoutIdleNodes(
  * Codes of messages that indicate a damaged file: a missing include, unbalanced braces, a merge conflict, or a block
  * that Keepalived skips.
  */
-const broken = codesOf(
+const damagedFileCodes = codesOf(
   readerFindings.includeNotRead,
   readerFindings.includeMatchesNothing,
   readerFindings.includeLoop,
@@ -102,35 +102,42 @@ const broken = codesOf(
  * True if a file has directives, and neither the file nor its includes are missing, truncated or contain unknown
  * keywords.
  */
-function isWhole(path: string, nodes: readonly NodeInput[], { plan, diagnostics }: Translation): boolean {
+function isFileIntact(
+  path: string,
+  nodes: readonly NodeInput[],
+  { plan, diagnostics }: Translation,
+): boolean {
   const others = new Set(nodes.map((node) => node.path).filter((other) => other !== path));
   const fates = plan?.fates.filter(({ file }) => !others.has(file)) ?? [];
   return (
     fates.some(({ file }) => file === path) &&
     fates.every(({ fate }) => fate !== 'unknown') &&
-    !diagnostics.some(({ code, at }) => at && !others.has(at.file) && broken.has(code))
+    !diagnostics.some(({ code, at }) => at && !others.has(at.file) && damagedFileCodes.has(code))
   );
 }
 
 /** Adds the probable cause to error KP201, which reports for the first file that no node has a vrrp_instance. */
-function withCause(translation: Translation, [first]: readonly NodeInput[]): Translation {
+function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
-  const mistake = mistakeOf(first.path, translation);
-  const detail = causeOf(first.path, translation);
-  const explained = (error: Diagnostic) =>
-    mistake ? withMistake(error, mistake) : { ...error, ...(detail && { detail }) };
+  const mistake = findInstanceLineMistake(first.path, translation);
+  const detail = explainMissingInstance(first.path, translation);
+  const addCause = (error: Diagnostic) =>
+    mistake ? mergeErrorWithMistake(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
     .filter((said) => said !== mistake)
-    .map((said) => (said.code === clusterFindings.nothingToMove.code ? explained(said) : said));
+    .map((said) => (said.code === clusterFindings.nothingToMove.code ? addCause(said) : said));
   return { ...translation, diagnostics: mistake ? sortDiagnostics(diagnostics) : diagnostics };
 }
 
-function lostIncludesOf(path: string, diagnostics: readonly Diagnostic[]): Diagnostic[] {
+function findMissingIncludes(path: string, diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return diagnostics.filter(({ code, at }) => missingIncludes.has(code) && at?.file === path);
 }
 
 /** Returns the warning about a line that was meant to open a vrrp_instance, if there is one. */
-function mistakeOf(path: string, { sources, diagnostics }: Translation): Diagnostic | undefined {
+function findInstanceLineMistake(
+  path: string,
+  { sources, diagnostics }: Translation,
+): Diagnostic | undefined {
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   return diagnostics.find(
     ({ at, severity, suggestion }) =>
@@ -144,7 +151,7 @@ function mistakeOf(path: string, { sources, diagnostics }: Translation): Diagnos
  * Merges the error "no vrrp_instance" with the warning about the mistake that caused it. The mistake becomes the first
  * line.
  */
-function withMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
+function mergeErrorWithMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
   return { ...mistake, code: error.code, severity: error.severity, detail };
 }
@@ -153,8 +160,8 @@ function withMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
  * Explains why a file has no vrrp_instance. Returns undefined if the file has other blocks and may therefore be
  * intentional.
  */
-function causeOf(path: string, { sources, diagnostics }: Translation): string | undefined {
-  if (lostIncludesOf(path, diagnostics).length > 0) return 'Its included files were not found.';
+function explainMissingInstance(path: string, { sources, diagnostics }: Translation): string | undefined {
+  if (findMissingIncludes(path, diagnostics).length > 0) return 'Its included files were not found.';
   const lines = sources.find(({ name }) => name === path)?.lines ?? [];
   const comment = lines.findIndex((line) => /^\s*[#!].*\bvrrp_instance\s/.test(line));
   if (comment >= 0) return `Its vrrp_instance on line ${comment + 1} is commented out.`;
@@ -165,21 +172,21 @@ function causeOf(path: string, { sources, diagnostics }: Translation): string | 
     : `The file has no block at all. It begins with: ${first}`;
 }
 
-function idleNode({ name, path }: NodeInput, translation: Translation): Diagnostic {
-  const lost = lostIncludesOf(path, translation.diagnostics);
+function reportNodeWithoutInstance({ name, path }: NodeInput, translation: Translation): Diagnostic {
+  const lost = findMissingIncludes(path, translation.diagnostics);
   const remedy = lost[0]?.help ?? 'fetch the file again';
   const error = report(useFindings.idleNode, {
     summary: `${path} has no vrrp_instance, so ${name} could never hold a VIP`,
-    detail: causeOf(path, translation),
+    detail: explainMissingInstance(path, translation),
     notes: lost.map(({ summary, at }) => ({ text: summary, ...(at && { at }) })),
     help: `${remedy}; if ${name} is not meant to hold VIPs, add --bystander ${name}`,
   });
-  const mistake = mistakeOf(path, translation);
-  return mistake ? withMistake(error, mistake) : error;
+  const mistake = findInstanceLineMistake(path, translation);
+  return mistake ? mergeErrorWithMistake(error, mistake) : error;
 }
 
 /** Reports node names that are not valid or that are used twice. */
-export function checkNames(nodes: readonly NodeInput[]): Diagnostic[] {
+export function checkNodeNames(nodes: readonly NodeInput[]): Diagnostic[] {
   const bad = nodes
     .filter(({ name }) => !isNodeName(name))
     .map(({ name, path }) =>

@@ -7,7 +7,7 @@ import { companionFindings } from '../companion/findings.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { checkNames } from '../translate-given.ts';
+import { checkNodeNames } from '../translate-given.ts';
 import type { NodeInput } from '../translation.ts';
 import { linkFollower, namesIn, statusOf, topOf } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
@@ -76,7 +76,7 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
         help: `write ${quoteText(`NAME=${word}`)}`,
       }),
     ),
-    ...checkNames(nodes),
+    ...checkNodeNames(nodes),
   ];
   if (given.filter(({ path }) => path === undefined).length > 1) {
     const summary = "standard input ('-') is given more than once";

@@ -12,20 +12,20 @@ import {
 } from '../keepalived/words/bound-directive.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
 import { nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
-import { effectOfSharedSource } from './cluster-nodes.ts';
+import { describeSharedSourceEffect } from './cluster-nodes.ts';
 import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { findHealthyPriorities, type HealthyPriority } from './healthy-priorities.ts';
 import { createSeparationTest } from './host-groups.ts';
 
-export const onOneNode = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
+export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
 /** Returns the position of a line of an instance, or the position of the instance itself if the line is absent. */
-export function placeOf({ configured }: Member, line?: BoundDirective): Span {
+export function locateMemberLine({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
 
-export function nodesOf(members: readonly Member[], between = ', '): string {
+export function joinNodeNames(members: readonly Member[], between = ', '): string {
   return members.map(({ node }) => node).join(between);
 }
 
@@ -33,19 +33,19 @@ export function nodesOf(members: readonly Member[], between = ', '): string {
  * Returns the source positions for a message about several nodes. The first node's line is the main position, and each
  * other node gets a note.
  */
-export function inTurn(
+export function locateOnEachNode(
   members: readonly Member[],
   describe: (member: Member) => string,
   line: (instance: VrrpInstance) => BoundDirective | undefined,
 ): Pick<Diagnostic, 'at' | 'notes'> {
   const [first, ...notes] = members.map((member) => ({
     text: describe(member),
-    at: placeOf(member, line(member.configured)),
+    at: locateMemberLine(member, line(member.configured)),
   }));
   return { ...(first && { at: first.at }), notes };
 }
 
-function names({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentNames({ name, members }: FailoverInstance): Diagnostic | undefined {
   const other = members.find(({ configured }) => configured.name !== name);
   const first = members.find(({ configured }) => configured.name === name);
   if (!other || !first) return undefined;
@@ -63,13 +63,13 @@ function names({ name, members }: FailoverInstance): Diagnostic | undefined {
 /**
  * Reports nodes with different VRRP versions. Keepalived 2.2.7 then logs `wrong version`, and both nodes hold the VIPs.
  */
-function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentVersions({ name, members }: FailoverInstance): Diagnostic | undefined {
   if (new Set(members.map(({ configured }) => configured.version.value)).size < 2) return undefined;
   return report(clusterFindings.versionsDiffer, {
     summary: `${name} has VRRP version 2 on one node and 3 on another`,
     detail: 'Each node drops the adverts of the other, so both become master (split brain).',
-    after: onOneNode,
-    ...inTurn(
+    after: splitBrainIsFixed,
+    ...locateOnEachNode(
       members,
       ({ node, configured }) => `${node}: version ${configured.version.value}`,
       ({ version }) => version.from,
@@ -82,13 +82,13 @@ function versions({ name, members }: FailoverInstance): Diagnostic | undefined {
  * Returns the authentication that Keepalived actually uses. It requires both auth_type and auth_pass, and is off with
  * VRRP version 3 or strict mode. Only the first eight bytes of the password count.
  */
-function authenticationOf(member: Member, configurations: readonly NodeConfiguration[]) {
+function readEffectiveAuthentication(member: Member, configurations: readonly NodeConfiguration[]) {
   const { node, configured } = member;
   const blocks = childrenNamed(configured.directive, 'authentication');
-  const last = (keyword: string) => blocks.flatMap((block) => childrenNamed(block, keyword)).at(-1);
-  const [type, pass] = [last('auth_type'), last('auth_pass')];
+  const findLastLine = (keyword: string) => blocks.flatMap((block) => childrenNamed(block, keyword)).at(-1);
+  const [type, pass] = [findLastLine('auth_type'), findLastLine('auth_pass')];
   const kind = type ? argumentOf(type) : '';
-  const at = placeOf(member, pass ?? blocks[0]);
+  const at = locateMemberLine(member, pass ?? blocks[0]);
   const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
@@ -100,11 +100,11 @@ function authenticationOf(member: Member, configurations: readonly NodeConfigura
  * Reports nodes with different authentication. Keepalived 2.2.7 then logs `received an invalid passwd!` or a similar
  * line, and both nodes hold the VIPs.
  */
-function authentication(
+function reportDifferentAuthentication(
   { name, members }: FailoverInstance,
   configurations: readonly NodeConfiguration[],
 ): Diagnostic | undefined {
-  const [first, ...others] = members.map((member) => authenticationOf(member, configurations));
+  const [first, ...others] = members.map((member) => readEffectiveAuthentication(member, configurations));
   const other = others.find(({ type, password }) => type !== first?.type || password !== first.password);
   if (!first || !other) return undefined;
   const sameType = first.type === other.type;
@@ -113,7 +113,7 @@ function authentication(
       ? `${name} has a different password on ${other.node} than on ${first.node}`
       : `${name} has auth_type ${first.type} on ${first.node} and ${other.type} on ${other.node}`,
     detail: `Each node drops the adverts of the other, so both become master (split brain).${sameType ? ' Only the first eight bytes of a password are compared.' : ''}`,
-    after: onOneNode,
+    after: splitBrainIsFixed,
     at: first.at,
     notes: [
       {
@@ -126,7 +126,7 @@ function authentication(
 }
 
 /** Reports checks that only some nodes track. The other nodes would keep the VIPs while their service is down. */
-function tracking({ name, members }: FailoverInstance): Diagnostic[] {
+function reportPartlyTrackedScripts({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
     members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
   );
@@ -137,10 +137,13 @@ function tracking({ name, members }: FailoverInstance): Diagnostic[] {
     const entry = tracking[0] && entryOf(tracking[0]);
     if (without.length === 0 || !entry) return [];
     return report(clusterFindings.trackedOnSomeNodes, {
-      summary: `${name} tracks ${script} on ${nodesOf(tracking)} only`,
-      detail: `The VIPs can stay on ${nodesOf(without)}, or move there, regardless of the result of the check.`,
+      summary: `${name} tracks ${script} on ${joinNodeNames(tracking)} only`,
+      detail: `The VIPs can stay on ${joinNodeNames(without)}, or move there, regardless of the result of the check.`,
       at: entry.from.directive.span,
-      notes: without.map((member) => ({ text: `${member.node} does not track it`, at: placeOf(member) })),
+      notes: without.map((member) => ({
+        text: `${member.node} does not track it`,
+        at: locateMemberLine(member),
+      })),
       help: 'track it on all nodes, unless they are meant to differ',
     });
   });
@@ -150,7 +153,10 @@ function tracking({ name, members }: FailoverInstance): Diagnostic[] {
  * Reports nopreempt that is set or missing only on the nodes with the lowest priority. Without weights, those nodes
  * never preempt, so the setting has no effect.
  */
-function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Ranking): Diagnostic | undefined {
+function reportIneffectiveNopreempt(
+  { name, members }: FailoverInstance,
+  { hasWeight }: Ranking,
+): Diagnostic | undefined {
   if (members.some(hasWeight)) return undefined;
   const [highest, ...others] = [...members].sort(
     (a, b) => b.configured.priority.value - a.configured.priority.value,
@@ -158,22 +164,22 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
   const lowest = others.at(-1)?.configured.priority.value ?? Number.POSITIVE_INFINITY;
   const able = members.filter(({ configured }) => configured.priority.value > lowest);
   if (!highest || able.length === 0) return undefined;
-  const holds = ({ configured }: Member) => !configured.preempts.value;
-  const isLacking = able.every(holds);
-  if (!isLacking && able.some(holds)) return undefined;
+  const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
+  const isLacking = able.every(hasNopreempt);
+  if (!isLacking && able.some(hasNopreempt)) return undefined;
   // A nopreempt line that `state MASTER` overrides is still written in the file, so it is not reported as missing.
-  const isIdle = (member: Member) =>
-    isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : holds(member);
-  const idle = members.filter((member) => !able.includes(member) && isIdle(member));
+  const hasIneffectiveSetting = (member: Member) =>
+    isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : hasNopreempt(member);
+  const idle = members.filter((member) => !able.includes(member) && hasIneffectiveSetting(member));
   const [first] = idle;
   if (!first) return undefined;
-  const nodes = nodesOf(idle);
+  const nodes = joinNodeNames(idle);
   if (isLacking)
     return report(clusterFindings.nopreemptNotOnLowerNode, {
       summary: `nopreempt of ${name} is missing on ${nodes}`,
       detail: `This has no effect as long as no other node has a lower priority than ${first.node}.`,
-      at: placeOf(highest, highest.configured.preempts.from),
-      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: placeOf(member) })),
+      at: locateMemberLine(highest, highest.configured.preempts.from),
+      notes: idle.map((member) => ({ text: `${member.node} lacks it`, at: locateMemberLine(member) })),
       help: `write nopreempt on ${nodes} too, so that the behaviour stays the same if the priorities change`,
     });
   const line = first.configured.preempts.from;
@@ -186,7 +192,7 @@ function idlePreemption({ name, members }: FailoverInstance, { hasWeight }: Rank
       notes: [
         {
           text: `${highest.node} has the higher priority`,
-          at: placeOf(highest, highest.configured.priority.from),
+          at: locateMemberLine(highest, highest.configured.priority.from),
         },
       ],
       help: `to prevent the failback, write nopreempt and state BACKUP on ${highest.node}`,
@@ -209,8 +215,11 @@ function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGrou
 }
 
 /** Reports files that appear to be swapped between nodes, or to be given for two nodes. */
-export function checkWhoseFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
-  return [swapped(configurations), ...copies(configurations).map(sameFile)].flat();
+export function reportMisassignedFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+  return [
+    reportSwappedFiles(configurations),
+    ...findCopiedFiles(configurations).map(reportCopiedFile),
+  ].flat();
 }
 
 /**
@@ -223,14 +232,16 @@ interface Copy {
 
 /** Returns the nodes that were given a copy of another node's configuration. */
 export function copiedNodes(configurations: readonly NodeConfiguration[]): ReadonlySet<string> {
-  return new Set(copies(configurations).map(({ copy }) => copy.node));
+  return new Set(findCopiedFiles(configurations).map(({ copy }) => copy.node));
 }
 
 /**
  * Removes the nodes that have a copy of another node's file. Further messages about them would only be consequences of
  * that mistake.
  */
-export function withoutCopies(cluster: FailoverCluster): Pick<FailoverCluster, 'configurations' | 'groups'> {
+export function removeNodesWithCopiedFile(
+  cluster: FailoverCluster,
+): Pick<FailoverCluster, 'configurations' | 'groups'> {
   const left = copiedNodes(cluster.configurations);
   if (left.size === 0) return cluster;
   const isOwn = ({ node }: { readonly node: string }) => !left.has(node);
@@ -245,7 +256,7 @@ export function withoutCopies(cluster: FailoverCluster): Pick<FailoverCluster, '
  * Finds nodes that were given the same file. Two separate but identical files count only if they contain a source
  * address, which cannot belong to both nodes.
  */
-function copies(configurations: readonly NodeConfiguration[]): Copy[] {
+function findCopiedFiles(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
     const of = configurations
       .slice(0, index)
@@ -263,19 +274,19 @@ function hasOwnAddress({ instances }: NodeConfiguration): boolean {
  * conditions.
  */
 function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
-  const priorities = ({ instances }: NodeConfiguration) =>
+  const joinPriorities = ({ instances }: NodeConfiguration) =>
     instances.map(({ priority }) => priority.value).join();
-  if (one.instances.length === 0 || priorities(one) !== priorities(other)) return false;
-  const lines = ({ directives }: NodeConfiguration) =>
+  if (one.instances.length === 0 || joinPriorities(one) !== joinPriorities(other)) return false;
+  const serializeDirectives = ({ directives }: NodeConfiguration) =>
     JSON.stringify([...walkBound(directives)].map(({ path, directive }) => [path, directive.text]));
-  return lines(one) === lines(other);
+  return serializeDirectives(one) === serializeDirectives(other);
 }
 
-function sameFile({ of, copy }: Copy): Diagnostic {
+function reportCopiedFile({ of, copy }: Copy): Diagnostic {
   const nodes = `${of.node} and ${copy.node}`;
   const sending = copy.instances.find(({ sourceAddress }) => sourceAddress.value);
   const today = sending
-    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${effectOfSharedSource(sending, copy.release)}`
+    ? ` If the nodes really use the same file, both send their adverts from ${sending.sourceAddress.value?.text}. ${describeSharedSourceEffect(sending, copy.release)}`
     : '';
   return report(clusterFindings.sameFile, {
     summary:
@@ -288,12 +299,12 @@ function sameFile({ of, copy }: Copy): Diagnostic {
 }
 
 /** Reports nodes whose file seems to belong to another node, judging by the file name or by router_id. */
-function swapped(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
-  const byFile = contradictions(
+function reportSwappedFiles(configurations: readonly NodeConfiguration[]): Diagnostic | [] {
+  const byFile = findForeignNodeNames(
     configurations,
     ({ file }) => nodeNameOfFile(file) ?? nodeNameOfDirectory(`/${file}`),
   );
-  const byRouterId = contradictions(configurations, ({ directives }) => {
+  const byRouterId = findForeignNodeNames(configurations, ({ directives }) => {
     const line = routerIdOf(directives);
     return line && argumentOf(line);
   });
@@ -324,7 +335,7 @@ function routerIdOf(directives: NodeConfiguration['directives']) {
  * Finds configurations that contain the name of a different node. If several files contain the same name, they are
  * probably copies and are ignored.
  */
-function contradictions(
+function findForeignNodeNames(
   configurations: readonly NodeConfiguration[],
   nameIn: (configuration: NodeConfiguration) => string | undefined,
 ) {
@@ -349,7 +360,7 @@ function isSameHost(one: string, other: string): boolean {
 
 /** Reports every inconsistency between the nodes' configurations of the same instance. */
 export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
-  const { configurations, groups } = withoutCopies(cluster);
+  const { configurations, groups } = removeNodesWithCopiedFile(cluster);
   const [first, second] = configurations;
   if (!first || !second) return [];
   // All nodes are assumed to run the same Keepalived release.
@@ -366,28 +377,28 @@ export function checkAcrossNodes(cluster: FailoverCluster): Diagnostic[] {
       .filter((node) => !nodes.has(node) && [...nodes].some((own) => !areSeparate(own, node)));
     return instances.flatMap((instance) =>
       [
-        partOfSyncGroup(name, instance, nodes),
-        routerIds(instance),
-        differingLists(instance, false, release),
-        differingLists(instance, true, release),
-        ...prefixes(instance),
-        equalPriorities(instance, release, ranking),
-        masters(instance, ranking),
-        intervals(instance),
-        missing(instance, without),
-        names(instance),
-        versions(instance),
-        authentication(instance, configurations),
-        ...tracking(instance),
-        idlePreemption(instance, ranking),
+        reportIncompleteSyncGroup(name, instance, nodes),
+        reportDifferentRouterIds(instance),
+        reportDifferentVipLists(instance, false, release),
+        reportDifferentVipLists(instance, true, release),
+        ...reportDifferentPrefixes(instance),
+        reportEqualPriorities(instance, release, ranking),
+        reportMisleadingMasterState(instance, ranking),
+        reportDifferentIntervals(instance),
+        reportMissingInstance(instance, without),
+        reportDifferentNames(instance),
+        reportDifferentVersions(instance),
+        reportDifferentAuthentication(instance, configurations),
+        ...reportPartlyTrackedScripts(instance),
+        reportIneffectiveNopreempt(instance, ranking),
       ].filter((found) => found !== undefined),
     );
   });
   const idle = active.length > 0 ? configurations.filter(({ instances }) => instances.length === 0) : [];
-  return [...ofGroups, ...idle.map(withoutInstance)];
+  return [...ofGroups, ...idle.map(reportNodeWithoutInstance)];
 }
 
-function withoutInstance({ node, file, directives: [first] }: NodeConfiguration): Diagnostic {
+function reportNodeWithoutInstance({ node, file, directives: [first] }: NodeConfiguration): Diagnostic {
   return report(clusterFindings.missingOnNode, {
     summary: `${file} has no vrrp_instance: ${node} never holds a VIP`,
     detail: 'The translation keeps all VIPs off this node.',
@@ -397,7 +408,11 @@ function withoutInstance({ node, file, directives: [first] }: NodeConfiguration)
 }
 
 /** Reports an instance that is missing on nodes that have other instances of its sync group. */
-function partOfSyncGroup(group: string, { name, members }: FailoverInstance, nodes: ReadonlySet<string>) {
+function reportIncompleteSyncGroup(
+  group: string,
+  { name, members }: FailoverInstance,
+  nodes: ReadonlySet<string>,
+) {
   const without = [...nodes].filter((node) => !members.some((member) => member.node === node));
   if (without.length === 0) return undefined;
   return report(clusterFindings.partOfSyncGroup, {
@@ -409,20 +424,20 @@ function partOfSyncGroup(group: string, { name, members }: FailoverInstance, nod
   });
 }
 
-function routerIds({ name, members }: FailoverInstance) {
+function reportDifferentRouterIds({ name, members }: FailoverInstance) {
   const ids = new Set(members.map(({ configured }) => configured.virtualRouterId.value));
   if (ids.size < 2) return undefined;
   return report(clusterFindings.routerIdsDiffer, {
     summary: `${name} has virtual_router_ids ${[...ids].join(' and ')} on different nodes`,
     detail: 'The nodes ignore each other’s adverts, so each of them holds the VIPs (split brain).',
-    after: onOneNode,
-    ...settings(members, 'virtual_router_id', ({ virtualRouterId }) => virtualRouterId),
+    after: splitBrainIsFixed,
+    ...locateSettingOnEachNode(members, 'virtual_router_id', ({ virtualRouterId }) => virtualRouterId),
     help: 'if this is one instance, correct the virtual_router_id; otherwise give the instances different VIPs',
   });
 }
 
 /** Reports the VIPs that some nodes of an instance list and others do not, in a single message. */
-function differingLists(
+function reportDifferentVipLists(
   { name, members, addresses, unassignable }: FailoverInstance,
   excluded: boolean,
   release: Release,
@@ -457,13 +472,16 @@ function differingLists(
     at: shown.first.from.directive.span,
     notes: shown.without.map((member) => ({
       text: `the VIPs of ${member.node} are listed here`,
-      at: placeOf(member, member.configured.addresses.find((address) => address.excluded === excluded)?.from),
+      at: locateMemberLine(
+        member,
+        member.configured.addresses.find((address) => address.excluded === excluded)?.from,
+      ),
     })),
     help: 'list the same VIPs on all nodes',
   });
 }
 
-function prefixes({ addresses }: FailoverInstance): Diagnostic[] {
+function reportDifferentPrefixes({ addresses }: FailoverInstance): Diagnostic[] {
   return addresses.flatMap(({ first, entries }) => {
     const differing = entries.filter(({ configured }) => configured.prefixLength !== first.prefixLength);
     const node = entries.find(({ configured }) => configured === first)?.node;
@@ -482,7 +500,10 @@ function prefixes({ addresses }: FailoverInstance): Diagnostic[] {
 }
 
 /** Returns the members that have the highest priority while all nodes are healthy. */
-function highest(members: readonly Member[], priorityOf: HealthyPriority): readonly Member[] {
+function findHighestPriorityMembers(
+  members: readonly Member[],
+  priorityOf: HealthyPriority,
+): readonly Member[] {
   const top = Math.max(...members.map(priorityOf));
   return members.filter((member) => priorityOf(member) === top);
 }
@@ -497,27 +518,27 @@ function explainWeights(members: readonly Member[], priorityOf: HealthyPriority)
   return `While all checks succeed, their weights make the priority ${priorities.join(' and ')}. `;
 }
 
-function equalPriorities(
+function reportEqualPriorities(
   { name, members }: FailoverInstance,
   release: Release,
   ranking: Ranking,
 ): Diagnostic | undefined {
   const { priorityOf } = ranking;
-  const top = highest(members, priorityOf);
+  const top = findHighestPriorityMembers(members, priorityOf);
   const [first, second] = top;
   if (!first || !second) return undefined;
   const written = first.configured.priority.value;
   const isWrittenAlike = top.every(({ configured }) => configured.priority.value === written);
   return report(clusterFindings.equalPriorities, {
-    summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${nodesOf(top, ' and ')}`,
-    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${displacing(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
-    ...settings(top, 'priority', ({ priority }) => priority),
+    summary: `${name} has priority ${isWrittenAlike ? written : priorityOf(first)} on ${joinNodeNames(top, ' and ')}`,
+    detail: `${isWrittenAlike ? '' : explainWeights(top, priorityOf)}${describeTakeoverAtStart(top, release, ranking)}. If no node is active yet, Pacemaker chooses one.`,
+    ...locateSettingOnEachNode(top, 'priority', ({ priority }) => priority),
     help: 'give the preferred node a higher priority',
   });
 }
 
 /** Describes what happens to the VIPs when Keepalived starts on one of several nodes with equal priority. */
-function displacing(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
+function describeTakeoverAtStart(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
     const from = ownersGiveWay(release) ? 'the other node' : 'a node with a lower source address';
@@ -527,15 +548,18 @@ function displacing(equal: readonly Member[], release: Release, { hasWeight }: R
   return `The VIPs stay on the active node${until}, both with Keepalived and with Pacemaker`;
 }
 
-function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): Diagnostic | undefined {
+function reportMisleadingMasterState(
+  { name, members }: FailoverInstance,
+  { priorityOf }: Ranking,
+): Diagnostic | undefined {
   const all = members.filter(({ configured }) => configured.state.value === 'MASTER');
-  const [[master, other], [top]] = [all, highest(members, priorityOf)];
+  const [[master, other], [top]] = [all, findHighestPriorityMembers(members, priorityOf)];
   if (other)
     return report(clusterFindings.severalMasters, {
-      summary: `${name} is MASTER on ${nodesOf(all, ' and ')}`,
+      summary: `${name} is MASTER on ${joinNodeNames(all, ' and ')}`,
       detail: 'The state line only sets the initial state. The priorities decide which node becomes master.',
       isMinor: true,
-      ...settings(all, 'state', ({ state }) => state),
+      ...locateSettingOnEachNode(all, 'state', ({ state }) => state),
       help: 'write state MASTER only on the node with the highest priority, or BACKUP on all',
     });
   if (!master || !top || priorityOf(master) === priorityOf(top)) return undefined;
@@ -546,25 +570,31 @@ function masters({ name, members }: FailoverInstance, { priorityOf }: Ranking): 
         ? 'The node with the highest priority takes over the VIPs. The translation follows the priorities.'
         : `Because of nopreempt, ${top.node} does not take the VIPs back when it recovers. The translation does the same, and otherwise follows the priorities.`
     }`,
-    ...settings([master, top], 'priority', ({ priority }) => priority),
+    ...locateSettingOnEachNode([master, top], 'priority', ({ priority }) => priority),
     help: `if ${master.node} should hold the VIPs, give it the highest priority`,
   });
 }
 
-function intervals({ name, members }: FailoverInstance): Diagnostic | undefined {
+function reportDifferentIntervals({ name, members }: FailoverInstance): Diagnostic | undefined {
   const values = new Set(members.map(({ configured }) => configured.advertIntervalMs.value / 1000));
   if (values.size < 2 || members.some(({ configured }) => configured.version.value === 3)) return undefined;
   return report(clusterFindings.intervalsDiffer, {
     summary: `${name} has advert_int ${[...values].join(' and ')} on different nodes`,
     detail:
       'With VRRP version 2, a node drops adverts that have a different interval, so both nodes become master (split brain).',
-    after: onOneNode,
-    ...settings(members, 'advert_int', ({ advertIntervalMs: ms }) => ({ ...ms, value: ms.value / 1000 })),
+    after: splitBrainIsFixed,
+    ...locateSettingOnEachNode(members, 'advert_int', ({ advertIntervalMs: ms }) => ({
+      ...ms,
+      value: ms.value / 1000,
+    })),
     help: 'use one advert_int on all nodes',
   });
 }
 
-function missing({ name, members }: FailoverInstance, without: readonly string[]): Diagnostic | undefined {
+function reportMissingInstance(
+  { name, members }: FailoverInstance,
+  without: readonly string[],
+): Diagnostic | undefined {
   if (without.length === 0) return undefined;
   return report(clusterFindings.missingOnNode, {
     summary: `${name} is not configured on ${without.join(', ')}`,
@@ -579,12 +609,12 @@ function missing({ name, members }: FailoverInstance, without: readonly string[]
  * Returns the source positions of a setting on each node. The first node's line is the main position, and the others
  * become notes.
  */
-function settings(
+function locateSettingOnEachNode(
   members: readonly Member[],
   keyword: string,
   pick: (instance: VrrpInstance) => Setting<unknown>,
 ) {
-  return inTurn(
+  return locateOnEachNode(
     members,
     ({ node, configured }) => `${keyword} of ${node} is ${String(pick(configured).value)}`,
     (instance) => pick(instance).from,

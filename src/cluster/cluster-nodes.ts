@@ -9,7 +9,7 @@ import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.t
 import { clusterFindings } from './findings.ts';
 
 /** Returns the nodes of the cluster. If only one file is given, at least one assumed peer is added. */
-export function clusterNodes(
+export function buildClusterNodes(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
   instances: readonly FailoverInstance[],
@@ -27,14 +27,14 @@ export function clusterNodes(
   });
   const [only] = configurations;
   if (inputs.length > 1 || !only) return { value: given, diagnostics: [] };
-  return withPeers(given, only);
+  return addAssumedPeers(given, only);
 }
 
 /**
  * Adds an assumed node for each unicast peer in the only given file. With several peers, only one instance provides
  * addresses, because other instances may list the peers in a different order.
  */
-function withPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
+function addAssumedPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
   const all = only.instances.map((instance) => [
     instance.sourceAddress.value,
     ...otherPeers(instance).map(({ address }) => address),
@@ -52,11 +52,11 @@ function withPeers(given: readonly ClusterNode[], only: NodeConfiguration): Repo
     .map((name, index): ClusterNode => ({ name, named: false, addresses: others[index] ?? [] }));
   return {
     value: [...given.map((node) => ({ ...node, addresses: own })), ...assumed],
-    diagnostics: only.instances.length > 0 ? [onlyOneNode(only, assumed)] : [],
+    diagnostics: only.instances.length > 0 ? [reportUnknownPeers(only, assumed)] : [],
   };
 }
 
-function onlyOneNode(configuration: NodeConfiguration, assumed: readonly ClusterNode[]): Diagnostic {
+function reportUnknownPeers(configuration: NodeConfiguration, assumed: readonly ClusterNode[]): Diagnostic {
   const master = configuration.instances.some(({ state }) => state.value === 'MASTER');
   const [first] = configuration.instances;
   const names = assumed.map(({ name }) => name).join(', ');
@@ -96,7 +96,7 @@ type Link = readonly (IpAddress | undefined)[];
 function rankLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
     .map((instance) => ({
-      row: sourcesOf(nodes, instance),
+      row: listSourceAddresses(nodes, instance),
       nic: instance.members[0]?.configured.interface.value,
     }))
     .filter(({ row }) => row.every((address) => address !== undefined));
@@ -131,10 +131,10 @@ function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
  * Returns each node's source address for an instance, or undefined for a node that is not a member. The members
  * exchange adverts, so these addresses are on the same network.
  */
-function sourcesOf(nodes: readonly string[], { members }: FailoverInstance): Link {
+function listSourceAddresses(nodes: readonly string[], { members }: FailoverInstance): Link {
   return nodes.map((name) => {
     const member = members.find(({ node }) => node === name);
-    return member && (member.configured.sourceAddress.value ?? knownByOthers(member, members));
+    return member && (member.configured.sourceAddress.value ?? inferSourceFromPeers(member, members));
   });
 }
 
@@ -142,7 +142,7 @@ function sourcesOf(nodes: readonly string[], { members }: FailoverInstance): Lin
  * Infers the source address of a member that does not configure one. It is the only address that all other members list
  * as a peer and this member does not.
  */
-function knownByOthers(member: Member, members: readonly Member[]): IpAddress | undefined {
+function inferSourceFromPeers(member: Member, members: readonly Member[]): IpAddress | undefined {
   const [first, ...others] = members.filter((other) => other !== member).map(peersOf);
   const own = peersOf(member);
   const sources = members.flatMap(({ configured }) => configured.sourceAddress.value ?? []);
@@ -182,10 +182,10 @@ export function wrongSources(
   const owners = new Map<string, Claim>();
   const found = new Map<FailoverInstance, [WrongSource, ...WrongSource[]]>();
   for (const instance of instances) {
-    const bySource = groupedBy(claimsOf(instance), ({ source }) => addressKey(source));
+    const bySource = groupedBy(listConfiguredSources(instance), ({ source }) => addressKey(source));
     const [first, ...others] = [...bySource].flatMap(([key, claims]): WrongSource | [] => {
       const [claim] = claims;
-      const needing = claims.filter(({ configured }) => release && needsSource(configured, release));
+      const needing = claims.filter(({ configured }) => release && bindsToSourceAddress(configured, release));
       // A node with priority 255 owns its VIPs permanently, so it may use one as its source address.
       if (moving.has(key) && needing.some(({ configured }) => configured.priority.value !== ownerPriority))
         return { claims, isVirtual: true };
@@ -202,7 +202,7 @@ export function wrongSources(
   return found;
 }
 
-function claimsOf({ name, members }: FailoverInstance): Claim[] {
+function listConfiguredSources({ name, members }: FailoverInstance): Claim[] {
   return members.flatMap((member) => {
     const { value: source } = member.configured.sourceAddress;
     return source ? { ...member, instance: name, source } : [];
@@ -213,7 +213,7 @@ function claimsOf({ name, members }: FailoverInstance): Claim[] {
  * True if Keepalived needs the source address to exist on the node. Since 2.1.0, it binds the socket of a unicast
  * instance to that address.
  */
-function needsSource({ unicastPeers }: VrrpInstance, release: Release): boolean {
+function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isAtLeast(release, '2.1.0');
 }
 
@@ -221,14 +221,14 @@ function needsSource({ unicastPeers }: VrrpInstance, release: Release): boolean 
  * Describes what happens when nodes share a source address, as observed with Keepalived 2.2.7. The kernel drops packets
  * that come from one of its own addresses.
  */
-export function effectOfSharedSource(configured: VrrpInstance, release: Release): string {
-  return needsSource(configured, release)
+export function describeSharedSourceEffect(configured: VrrpInstance, release: Release): string {
+  return bindsToSourceAddress(configured, release)
     ? 'Only one node can have this address. On the other nodes, Keepalived stays in FAULT today and never takes over.'
     : 'Only one node can have this address, and that node drops adverts that come from it. So today several nodes can be master.';
 }
 
 /** Reports all unusable source addresses of an instance in a single message. */
-export function wrongSource(
+export function reportUnusableSource(
   [{ claims, isVirtual }, ...others]: readonly [WrongSource, ...WrongSource[]],
   release: Release,
 ): Diagnostic {
@@ -239,7 +239,7 @@ export function wrongSource(
   );
   const today = isVirtual
     ? 'A node has this address only while it is master. So today Keepalived stays in FAULT there and never takes over.'
-    : effectOfSharedSource(first.configured, release);
+    : describeSharedSourceEffect(first.configured, release);
   return report(clusterFindings.wrongSource, {
     summary: `${first.source.text} is ${isVirtual ? 'a virtual address, and ' : ''}the source address of ${whose.join(' and ')}`,
     detail: today,

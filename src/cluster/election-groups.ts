@@ -32,7 +32,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
-import { modelLinks } from './link-model.ts';
+import { classifyInterfaces } from './link-model.ts';
 
 /** A block, such as vrrp_script, to which a track entry can refer. */
 interface Definition {
@@ -48,12 +48,12 @@ interface Definition {
 /** The blocks that a node's track entries can refer to, by kind and name. */
 type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
 
-const byName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
+const groupByName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
 
 /** Builds the model of the VRRP election for each failover group of the cluster. */
 export function electionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
   // One resource will run a check on all nodes, so the definitions of all nodes are grouped by the name of the check.
-  const script = byName(
+  const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
         const call = actingScripts.find(({ check }) => check === defined.name)?.call;
@@ -73,11 +73,11 @@ export function electionGroups({ groups, configurations }: FailoverCluster): Ele
     ),
     definitions: {
       script,
-      file: byName(configuration.trackFiles),
-      process: byName(
+      file: groupByName(configuration.trackFiles),
+      process: groupByName(
         configuration.trackProcesses.map((defined) => ({ ...defined, idiom: idiomOf(defined) })),
       ),
-      bfd: byName(
+      bfd: groupByName(
         configuration.bfdInstances.map((bfdInstance) => ({
           ...bfdInstance,
           isNeverUp: !bfdInstance.session,
@@ -88,7 +88,7 @@ export function electionGroups({ groups, configurations }: FailoverCluster): Ele
   }));
   return groups.map((group) => ({
     name: group.name,
-    contenders: nodes.flatMap((node) => contendersOf(group, node)),
+    contenders: nodes.flatMap((node) => buildContenders(group, node)),
   }));
 }
 
@@ -105,41 +105,41 @@ interface ElectingNode {
  * Returns a node's contenders in an election: first each sync group with its members, then each instance outside a sync
  * group.
  */
-function contendersOf(group: FailoverGroup, electing: ElectingNode): Contender[] {
+function buildContenders(group: FailoverGroup, electing: ElectingNode): Contender[] {
   const { node, syncGroups, definitions } = electing;
   const own = group.instances.flatMap(({ name, members }) =>
     members
       .filter((member) => member.node === node)
       .map(({ configured }) => ({ instance: name, configured, syncGroup: syncGroups.get(configured.name) })),
   );
-  const members = (some: typeof own) =>
-    some.map(({ instance, configured }) => memberOf(instance, configured, electing));
+  const buildMembers = (some: typeof own) =>
+    some.map(({ instance, configured }) => buildElectionMember(instance, configured, electing));
   const tied = groupedBy(own, ({ syncGroup }) => syncGroup);
   const contenders: Contender[] = [
     ...[...tied].flatMap(([syncGroup, some]) => {
       if (!syncGroup) return [];
       const { countsMemberWeights, directive } = syncGroup;
-      const tracked = entriesOf(syncGroup, definitions);
+      const tracked = listTrackedObjects(syncGroup, definitions);
       const from = [directive.directive.span];
       const entries = { tracked, countsMemberWeights: countsMemberWeights.value, from };
-      return { node, members: members(some), syncGroup: entries };
+      return { node, members: buildMembers(some), syncGroup: entries };
     }),
-    ...(tied.get(undefined) ?? []).map((instance) => ({ node, members: members([instance]) })),
+    ...(tied.get(undefined) ?? []).map((instance) => ({ node, members: buildMembers([instance]) })),
   ];
-  return contenders.map((contender) => withStopped(contender, electing.stoppedChecks));
+  return contenders.map((contender) => markStoppedChecks(contender, electing.stoppedChecks));
 }
 
 /**
  * Marks the checks whose service is stopped by a notify script. The contender's own notify scripts take precedence over
  * others.
  */
-function withStopped(contender: Contender, stoppedChecks: readonly StoppedCheck[]): Contender {
+function markStoppedChecks(contender: Contender, stoppedChecks: readonly StoppedCheck[]): Contender {
   if (stoppedChecks.length === 0) return contender;
   const { members, syncGroup } = contender;
   const blocks = new Set([...members, ...(syncGroup ? [syncGroup] : [])].map(({ from: [block] }) => block));
   const longestMs = Math.min(...members.map((member) => masterDownMs(member, member.priority)));
   const takesAtStart = members.some((member) => member.takesAtStart);
-  const mark = (object: TrackedObject): TrackedObject => {
+  const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
     const check = found.find(isOwn) ?? found[0];
@@ -155,12 +155,12 @@ function withStopped(contender: Contender, stoppedChecks: readonly StoppedCheck[
   };
   return {
     ...contender,
-    members: members.map((member) => ({ ...member, tracked: member.tracked.map(mark) })),
-    ...(syncGroup && { syncGroup: { ...syncGroup, tracked: syncGroup.tracked.map(mark) } }),
+    members: members.map((member) => ({ ...member, tracked: member.tracked.map(markIfStopped) })),
+    ...(syncGroup && { syncGroup: { ...syncGroup, tracked: syncGroup.tracked.map(markIfStopped) } }),
   };
 }
 
-function memberOf(
+function buildElectionMember(
   instance: string,
   vrrp: VrrpInstance,
   { release, definitions }: ElectingNode,
@@ -168,12 +168,12 @@ function memberOf(
   const { priority, preempts, sourceAddress, virtualRouterId, advertIntervalMs } = vrrp;
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
-  const { tracked: watched, untracked } = modelLinks(vrrp, release);
+  const { tracked: watched, untracked } = classifyInterfaces(vrrp, release);
   // An interface that Keepalived monitors anyway always causes FAULT, whatever weight a track_interface entry gives it.
   // An entry for the instance's own interface exists only up to Keepalived 1.4, where both apply.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
-  const entries = entriesOf(vrrp, definitions).filter((entry) => !isWatched(entry));
+  const entries = listTrackedObjects(vrrp, definitions).filter((entry) => !isWatched(entry));
   return {
     instance,
     priority: priority.value,
@@ -197,7 +197,7 @@ function memberOf(
 }
 
 /** Returns the track_* entries of an instance or sync group, each combined with its definition. */
-function entriesOf(source: TrackLists, definitions: Definitions): TrackedObject[] {
+function listTrackedObjects(source: TrackLists, definitions: Definitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
     interface: source.trackInterfaces,
@@ -249,12 +249,12 @@ export function checksThatMoveNothing(
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
   // All services are assumed to be running. A separate message covers checks that fail on all backup nodes.
   return elections.flatMap((group) =>
-    idleIn(withAllServices(group), () => withAllServices(inPacemaker(group))),
+    reportIneffectiveChecks(withAllServices(group), () => withAllServices(inPacemaker(group))),
   );
 }
 
-function idleIn(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
-  const counted = group.contenders.map(weightsOf);
+function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
+  const counted = group.contenders.map(listWeightedObjects);
   // Tracked files and reversed weights are not analysed: a file can contain any number, and a reversed weight can raise
   // the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
@@ -262,21 +262,23 @@ function idleIn(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnos
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
   const [first] = holders.flat();
   if (first === undefined || holders.some((masters) => masters.length !== 1)) return [];
-  const isIdleIn = (election: ElectionGroup) => (object: TrackedObject) =>
-    holders.flat().every((index) => !moves(election, index, object));
-  const idleObjects = counted[first]?.filter(isIdleIn(group)) ?? [];
+  const isIneffectiveIn = (election: ElectionGroup) => (object: TrackedObject) =>
+    holders.flat().every((index) => !canCauseFailover(election, index, object));
+  const idleObjects = counted[first]?.filter(isIneffectiveIn(group)) ?? [];
   if (idleObjects.length === 0) return [];
-  return idleObjects.filter(isIdleIn(inPacemaker())).map((object) => idle(group, first, object));
+  return idleObjects
+    .filter(isIneffectiveIn(inPacemaker()))
+    .map((object) => reportIneffectiveCheck(group, first, object));
 }
 
-const isSame = (one: TrackedObject, other: TrackedObject) =>
+const isSameObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
  * Returns each object that a contender tracks with a weight, once. The weights of an address owner are included,
  * although Keepalived ignores them.
  */
-function weightsOf(contender: Contender): TrackedObject[] {
+function listWeightedObjects(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
     ...member,
     priority: Math.min(member.priority, ownerPriority - 1),
@@ -284,23 +286,27 @@ function weightsOf(contender: Contender): TrackedObject[] {
   const all = members.flatMap((member) => countedObjects({ ...contender, members }, member));
   return all.filter(
     (object, index) =>
-      object.weight !== 0 && !object.isNeverUp && all.findIndex((other) => isSame(object, other)) === index,
+      object.weight !== 0 &&
+      !object.isNeverUp &&
+      all.findIndex((other) => isSameObject(object, other)) === index,
   );
 }
 
 /** True if the failure of the object causes a failover, alone or together with other failures on the active node. */
-function moves(group: ElectionGroup, index: number, object: TrackedObject): boolean {
+function canCauseFailover(group: ElectionGroup, index: number, object: TrackedObject): boolean {
   const contender = group.contenders[index];
   if (!contender) return false;
-  const others = weightsOf(contender).filter((other) => !isSame(object, other));
+  const others = listWeightedObjects(contender).filter((other) => !isSameObject(object, other));
   if (others.length >= triedWeights) return true;
   const fail = (conditions: Conditions, failed: TrackedObject) =>
     after(conditions, { kind: 'fails', node: contender.node, object: failed });
-  const leaves = (conditions: Conditions) => leavesHolder(group, index, conditions);
+  const causesFailover = (conditions: Conditions) => losesMasterRole(group, index, conditions);
   let combinations: readonly Conditions[] = [usualConditions];
   for (const other of others)
     combinations = combinations.flatMap((conditions) => [conditions, fail(conditions, other)]);
-  return combinations.some((conditions) => !leaves(conditions) && leaves(fail(conditions, object)));
+  return combinations.some(
+    (conditions) => !causesFailover(conditions) && causesFailover(fail(conditions, object)),
+  );
 }
 
 const keywords = {
@@ -311,26 +317,26 @@ const keywords = {
   bfd: 'bfd_instance',
 } as const;
 
-function leavesHolder(group: ElectionGroup, index: number, conditions: Conditions): boolean {
+function losesMasterRole(group: ElectionGroup, index: number, conditions: Conditions): boolean {
   return settle(group, conditions, [index]).some(({ masters }) => !masters.includes(index));
 }
 
-function idle(group: ElectionGroup, index: number, object: TrackedObject): Diagnostic {
+function reportIneffectiveCheck(group: ElectionGroup, index: number, object: TrackedObject): Diagnostic {
   const { name, kind, from } = object;
   const node = group.contenders[index]?.node;
-  const enough = enoughWeight(group, index, object);
+  const enough = describeSufficientWeight(group, index, object);
   return report(clusterFindings.checkMovesNothing, {
     summary: `${keywords[kind]} ${name} never moves ${group.name} away from ${node}`,
-    detail: `The VIPs stay on that node when the check fails: ${reasonOf(group, index, object)}.`,
+    detail: `The VIPs stay on that node when the check fails: ${explainMissingFailover(group, index, object)}.`,
     at: from[0],
     help: `to cause a failover, give the check ${enough}weight 0; with weight 0, a node releases the VIPs while the check fails`,
   });
 }
 
-function reasonOf({ contenders }: ElectionGroup, index: number, object: TrackedObject): string {
+function explainMissingFailover({ contenders }: ElectionGroup, index: number, object: TrackedObject): string {
   const isOwners = contenders[index]?.members.some(
     ({ priority, tracked }) =>
-      priority === ownerPriority && tracked.some((candidate) => isSame(candidate, object)),
+      priority === ownerPriority && tracked.some((candidate) => isSameObject(candidate, object)),
   );
   if (isOwners) return 'Keepalived ignores weights on a node with priority 255';
   const others = contenders.filter((_, place) => place !== index);
@@ -343,15 +349,15 @@ function reasonOf({ contenders }: ElectionGroup, index: number, object: TrackedO
  * Describes the weights with which the failure would cause a failover, preferring the sign of the current weight.
  * Returns an empty string if no weight would.
  */
-function enoughWeight(group: ElectionGroup, index: number, object: TrackedObject): string {
+function describeSufficientWeight(group: ElectionGroup, index: number, object: TrackedObject): string {
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
     // A weight in the definition applies to all nodes that track the object.
     const changed = withTracked(group, (tracked) =>
-      tracked.map((candidate) => (isSame(candidate, object) ? { ...candidate, weight } : candidate)),
+      tracked.map((candidate) => (isSameObject(candidate, object) ? { ...candidate, weight } : candidate)),
     );
-    return !leavesHolder(changed, index, usualConditions) && leavesHolder(changed, index, failed);
+    return !losesMasterRole(changed, index, usualConditions) && losesMasterRole(changed, index, failed);
   };
   const sign = [Math.sign(object.weight), -1].find((direction) => isEnough(direction * highestWeight));
   if (sign === undefined) return '';

@@ -5,8 +5,8 @@ import { neverTracked } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
-import { checkAcrossNodes, checkWhoseFiles } from './across-nodes.ts';
-import { clusterNodes } from './cluster-nodes.ts';
+import { checkAcrossNodes, reportMisassignedFiles } from './across-nodes.ts';
+import { buildClusterNodes } from './cluster-nodes.ts';
 import type {
   FailoverAddress,
   FailoverCluster,
@@ -24,13 +24,13 @@ export function join(
   configurations: readonly NodeConfiguration[],
 ): Reported<FailoverCluster> {
   const instances = joinInstances(configurations);
-  const nodes = clusterNodes(inputs, configurations, instances);
-  const grouped = tieTogether(instances, configurations);
+  const nodes = buildClusterNodes(inputs, configurations, instances);
+  const grouped = groupBySyncGroup(instances, configurations);
   const value: FailoverCluster = { nodes: nodes.value, configurations, groups: grouped.value };
   const diagnostics = [
     ...nodes.diagnostics,
     ...grouped.diagnostics,
-    ...checkWhoseFiles(configurations),
+    ...reportMisassignedFiles(configurations),
     ...checkAcrossNodes(value),
     ...checkAdverts(value),
     ...neverTracked(configurations),
@@ -57,7 +57,7 @@ export function join(
  * Groups the instances by sync group, in order of first appearance. An instance without a sync group forms a group of
  * its own.
  */
-function tieTogether(
+function groupBySyncGroup(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
 ): Reported<FailoverGroup[]> {
@@ -124,9 +124,9 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
     // Nodes of different clusters are never matched, because unrelated clusters often use the same virtual_router_id.
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
-      const keys = lookUpKeys(instance);
+      const keys = listMatchKeys(instance);
       // The first node has no earlier nodes to match, and instances of the same node are never partners.
-      const draft = (place === 0 ? undefined : findDraft(index, isExcluded, keys)) ?? [];
+      const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
       for (const key of keys) index.set(key, (index.get(key) ?? new Set()).add(draft));
@@ -139,12 +139,12 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
     const entries = joinAddresses(members);
     const addresses = entries.filter((entry) => !isUnassignable(entry.first));
     const unassignable = entries.filter((entry) => isUnassignable(entry.first));
-    return { name: commonName(members), virtualRouterId, members, addresses, unassignable };
+    return { name: chooseInstanceName(members), virtualRouterId, members, addresses, unassignable };
   });
 }
 
 /** Returns the keys under which the same instance may be found on another node, the most reliable key first. */
-function lookUpKeys(instance: VrrpInstance): string[] {
+function listMatchKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const addresses = instance.addresses
     .filter((entry) => !isUnassignable(entry))
@@ -159,7 +159,7 @@ function lookUpKeys(instance: VrrpInstance): string[] {
   ];
 }
 
-function findDraft(
+function findMatchingInstance(
   index: ReadonlyMap<string, ReadonlySet<Members>>,
   isExcluded: (node: string) => boolean,
   keys: readonly string[],
@@ -176,7 +176,7 @@ function findDraft(
 }
 
 /** Returns the name that most nodes use for an instance. A tie is broken alphabetically. */
-function commonName(members: Members): string {
+function chooseInstanceName(members: Members): string {
   const named = [...groupedBy(members, ({ configured }) => configured.name)];
   const [[name] = ['']] = named.sort(
     ([a, some], [b, more]) => more.length - some.length || compareText(a, b),

@@ -9,7 +9,7 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
  * This function follows vrrp_complete_instance in Keepalived's vrrp.c step by step. It deliberately shares no code with
  * src/mapping, so that `verify` can detect mistakes there.
  */
-export function modelLinks(
+export function classifyInterfaces(
   instance: VrrpInstance,
   release: Release,
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {

@@ -3,8 +3,14 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
-import { inTurn, nodesOf, onOneNode, placeOf, withoutCopies } from './across-nodes.ts';
-import { otherPeers, wrongSource, wrongSources } from './cluster-nodes.ts';
+import {
+  joinNodeNames,
+  locateMemberLine,
+  locateOnEachNode,
+  removeNodesWithCopiedFile,
+  splitBrainIsFixed,
+} from './across-nodes.ts';
+import { otherPeers, reportUnusableSource, wrongSources } from './cluster-nodes.ts';
 import {
   configuredIn,
   type FailoverCluster,
@@ -16,7 +22,7 @@ import { findOwnPeers } from './own-peers.ts';
 
 /** Reports nodes that cannot send adverts, or whose adverts do not reach all other nodes. */
 export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
-  const { configurations, groups } = withoutCopies(cluster);
+  const { configurations, groups } = removeNodesWithCopiedFile(cluster);
   const [first] = configurations;
   if (!first) return [];
   const instances = groups.flatMap((group) => group.instances);
@@ -30,9 +36,9 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   );
   return [
     ...configurations.flatMap((configuration) => findOwnPeers(configuration, unsure, fixed)),
-    ...[...wrong.values()].map((sources) => wrongSource(sources, first.release)),
-    ...instances.filter((instance) => !wrong.has(instance)).flatMap(notReached),
-    ...(isWhole ? unknownPeers(configurations, unsure) : []),
+    ...[...wrong.values()].map((sources) => reportUnusableSource(sources, first.release)),
+    ...instances.filter((instance) => !wrong.has(instance)).flatMap(reportLostAdverts),
+    ...(isWhole ? reportPeersWithoutFile(configurations, unsure) : []),
   ];
 }
 
@@ -40,17 +46,17 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
  * Reports nodes that miss adverts, because the nodes mix unicast and multicast or because a node is not listed as a
  * peer.
  */
-function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
+function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | [] {
   const isUnicast = ({ configured }: Member) => configured.unicastPeers.length > 0;
   const unicast = members.filter(isUnicast);
-  if (unicast.length === members.length) return notListed(name, members);
+  if (unicast.length === members.length) return reportUnlistedPeers(name, members);
   if (unicast.length === 0) return [];
   return report(clusterFindings.transportDiffers, {
-    summary: `${name} uses unicast on ${nodesOf(unicast)} only`,
+    summary: `${name} uses unicast on ${joinNodeNames(unicast)} only`,
     detail:
       'The other nodes use the multicast group and do not receive the unicast adverts, so several nodes become master (split brain).',
-    after: onOneNode,
-    ...inTurn(
+    after: splitBrainIsFixed,
+    ...locateOnEachNode(
       members,
       (member) => `${member.node}: ${isUnicast(member) ? 'unicast' : 'multicast'}`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -60,7 +66,7 @@ function notReached({ name, members }: FailoverInstance): Diagnostic | [] {
 }
 
 /** Reports all nodes that are missing from the unicast_peer lists of an instance, in a single message. */
-function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
+function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnostic | [] {
   const gaps = members.flatMap((sender) => {
     const { configured, node } = sender;
     const others = otherPeers(configured);
@@ -76,19 +82,23 @@ function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
     return { sender, lacking, text: `${node} ${[itself, lacks].filter(Boolean).join(' and ')}` };
   });
   const [first, ...more] = gaps;
-  if (!first) return sameList(name, members);
-  const peersOf = (member: Member) => placeOf(member, member.configured.unicastPeers[0]?.from);
+  if (!first) return reportTooFewPeerAddresses(name, members);
+  const locatePeerList = (member: Member) =>
+    locateMemberLine(member, member.configured.unicastPeers[0]?.from);
   return report(clusterFindings.transportDiffers, {
     summary: `unicast_peer of ${name} is not complete: ${gaps.map(({ text }) => text).join('; ')}`,
     detail: noAdverts,
-    after: onOneNode,
-    at: peersOf(first.sender),
+    after: splitBrainIsFixed,
+    at: locatePeerList(first.sender),
     notes: [
       ...first.lacking.map((other) => ({
         text: `the address of ${other.node} is here`,
-        at: placeOf(other, other.configured.sourceAddress.from),
+        at: locateMemberLine(other, other.configured.sourceAddress.from),
       })),
-      ...more.map(({ sender }) => ({ text: `the peers of ${sender.node} are here`, at: peersOf(sender) })),
+      ...more.map(({ sender }) => ({
+        text: `the peers of ${sender.node} are here`,
+        at: locatePeerList(sender),
+      })),
     ],
     help: listAll,
   });
@@ -98,7 +108,7 @@ function notListed(name: string, members: readonly Member[]): Diagnostic | [] {
  * Reports peer lists that together contain fewer addresses than there are nodes. This test works even if the files have
  * no source addresses.
  */
-function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
+function reportTooFewPeerAddresses(name: string, members: readonly Member[]): Diagnostic | [] {
   const known = members.flatMap(({ configured: { sourceAddress, unicastPeers } }) => [
     ...unicastPeers.map(({ address }) => address),
     ...(sourceAddress.value ? [sourceAddress.value] : []),
@@ -106,10 +116,10 @@ function sameList(name: string, members: readonly Member[]): Diagnostic | [] {
   const texts = new Map(known.map((address) => [addressKey(address), address.text]));
   if (texts.size >= members.length) return [];
   return report(clusterFindings.transportDiffers, {
-    summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${nodesOf(members, ' and ')}: one node lists itself, and another node is in no list`,
+    summary: `unicast_peer of ${name} has only ${[...texts.values()].join(', ')} on ${joinNodeNames(members, ' and ')}: one node lists itself, and another node is in no list`,
     detail: noAdverts,
-    after: onOneNode,
-    ...inTurn(
+    after: splitBrainIsFixed,
+    ...locateOnEachNode(
       members,
       ({ node }) => `the peers of ${node} are here`,
       ({ unicastPeers }) => unicastPeers[0]?.from,
@@ -126,7 +136,7 @@ const listAll = 'list the addresses of all other nodes in unicast_peer on every 
  * Reports unicast peers that are not the source address of any given node. The test runs only if all source addresses
  * are known.
  */
-function unknownPeers(
+function reportPeersWithoutFile(
   configurations: readonly NodeConfiguration[],
   unsure: ReadonlySet<VrrpInstance>,
 ): Diagnostic[] {

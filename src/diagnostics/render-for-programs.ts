@@ -126,7 +126,7 @@ export function renderSarif(
   const results = diagnostics.map((diagnostic) => ({
     ruleId: diagnostic.code,
     ruleIndex: codes.indexOf(diagnostic.code),
-    ...resultOf(diagnostic, pathOf, mainFile),
+    ...toSarifResult(diagnostic, pathOf, mainFile),
   }));
   return visibleJson({
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
@@ -135,12 +135,12 @@ export function renderSarif(
   });
 }
 
-function resultOf(
+function toSarifResult(
   { at, severity, summary, detail, help, notes, suggestion }: Diagnostic,
   pathOf: (file: string) => string,
   mainFile?: string,
 ) {
-  const artifactLocation = ({ file }: Span) => ({ uri: uriOf(pathOf(file)) });
+  const artifactLocation = ({ file }: Span) => ({ uri: toUriReference(pathOf(file)) });
   const regionOf = ({ line, column, endLine, endColumn }: Span) => ({
     startLine: line,
     startColumn: column,
@@ -181,7 +181,7 @@ function resultOf(
  * Converts a path to a URI reference by escaping each segment. Lone surrogates are replaced first, because
  * encodeURIComponent throws on them.
  */
-function uriOf(path: string): string {
+function toUriReference(path: string): string {
   const whole = path.replace(/\p{Surrogate}/gu, '\ufffd');
   return whole.split('/').map(encodeURIComponent).join('/');
 }

@@ -56,16 +56,21 @@ interface FrameLine {
  * Returns the source lines up to a position, followed by a row that underlines the position. The result is empty if the
  * source has no such line.
  */
-export function codeFrame(lines: readonly string[], at: Span, context = linesAbove): readonly FrameLine[] {
+export function renderCodeFrame(
+  lines: readonly string[],
+  at: Span,
+  context = linesAbove,
+): readonly FrameLine[] {
   const target = lines[at.line - 1];
   if (target === undefined) return [];
   const frame: FrameLine[] = [];
   for (let line = Math.max(1, at.line - context); line < at.line; line++) {
-    const text = cutAfter(draw(lines[line - 1] ?? ''), frameColumns);
+    const text = truncateToColumns(expandForTerminal(lines[line - 1] ?? ''), frameColumns);
     if (text.trim() !== '' || frame.length > 0) frame.push({ gutter: `${line}`, text });
   }
-  const lastColumn = at.endLine > at.line ? target.length + 1 : Math.max(at.endColumn, endOfWord(target, at));
-  const [text, underline] = markedLine(target, at.column, lastColumn);
+  const lastColumn =
+    at.endLine > at.line ? target.length + 1 : Math.max(at.endColumn, findEndOfWord(target, at));
+  const [text, underline] = underlineSpan(target, at.column, lastColumn);
   return [...frame, { gutter: `${at.line}`, text }, { gutter: '', text: underline }];
 }
 
@@ -73,13 +78,13 @@ export function codeFrame(lines: readonly string[], at: Span, context = linesAbo
  * For a span of length zero, returns the column at which the word starting there ends. Plans record only where a
  * directive starts.
  */
-function endOfWord(line: string, { column, endColumn }: Span): number {
+function findEndOfWord(line: string, { column, endColumn }: Span): number {
   if (endColumn > column) return 0;
   return column + (/^\S*/.exec(line.slice(column - 1))?.[0].length ?? 0);
 }
 
 /** Prepares a source line for the terminal: tabs become spaces, and invisible characters are escaped. */
-function draw(line: string): string {
+function expandForTerminal(line: string): string {
   let drawn = '';
   let columns = 0;
   for (const character of line.replace(/\r$/, '')) {
@@ -90,20 +95,23 @@ function draw(line: string): string {
   return drawn;
 }
 
-function markedLine(line: string, column: number, endColumn: number): [text: string, underline: string] {
-  const before = draw(line.slice(0, column - 1));
-  const whole = draw(line);
+function underlineSpan(line: string, column: number, endColumn: number): [text: string, underline: string] {
+  const before = expandForTerminal(line.slice(0, column - 1));
+  const whole = expandForTerminal(line);
   const start = displayWidth(before);
-  const end = Math.max(displayWidth(draw(line.slice(0, Math.max(column, endColumn - 1)))), start + 1);
+  const end = Math.max(
+    displayWidth(expandForTerminal(line.slice(0, Math.max(column, endColumn - 1)))),
+    start + 1,
+  );
   // In a long line, skip the beginning so that the marked position stays visible. An ellipsis marks the omitted text.
   const skip = end <= frameColumns ? 0 : Math.max(0, start - Math.floor(frameColumns / 3));
-  const text = (skip > 0 ? '…' : '') + cutAfter(cutBefore(whole, skip), frameColumns);
+  const text = (skip > 0 ? '…' : '') + truncateToColumns(dropLeadingColumns(whole, skip), frameColumns);
   const shift = skip > 0 ? 1 - skip : 0;
   const length = Math.max(1, Math.min(end - start, frameColumns - (start - skip)));
   return [text, ' '.repeat(start + shift) + '~'.repeat(length)];
 }
 
-function cutBefore(text: string, columns: number): string {
+function dropLeadingColumns(text: string, columns: number): string {
   let passed = 0;
   let offset = 0;
   for (const character of text) {
@@ -114,7 +122,7 @@ function cutBefore(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, passed - columns)) + text.slice(offset);
 }
 
-function cutAfter(text: string, columns: number): string {
+function truncateToColumns(text: string, columns: number): string {
   let shown = 0;
   let offset = 0;
   for (const character of text) {
@@ -137,7 +145,7 @@ export interface Colours {
 
 const severityCode: Record<Severity, string> = { error: '1;31', warning: '1;33', note: '1;36' };
 
-const paintedBy = (paint: (text: string, code: string) => string): Colours => ({
+const createColours = (paint: (text: string, code: string) => string): Colours => ({
   severity: (severity, text) => paint(text, severityCode[severity]),
   bold: (text) => paint(text, '1'),
   faint: (text) => paint(text, '34'),
@@ -146,14 +154,14 @@ const paintedBy = (paint: (text: string, code: string) => string): Colours => ({
   changed: (text) => paint(text, '33'),
 });
 
-export const noColours = paintedBy((text) => text);
-export const terminalColours = paintedBy((text, code) => `\x1b[${code}m${text}\x1b[0m`);
+export const noColours = createColours((text) => text);
+export const terminalColours = createColours((text, code) => `\x1b[${code}m${text}\x1b[0m`);
 
 const mostPlaces = 10;
 
 /** Merges messages that have the same text at several positions into one message that lists the other positions. */
-function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  return [...groupedBy(diagnostics, wordsOf).values()].map(([first, ...others]) => {
+function mergeRepeatedMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+  return [...groupedBy(diagnostics, getMergeKey).values()].map(([first, ...others]) => {
     if (others.length === 0) return first;
     const places = others.flatMap(({ at }) => (at ? `${at.file}:${at.line}` : []));
     const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
@@ -165,7 +173,7 @@ function oncePerMistake(diagnostics: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /** Returns the key by which equal messages are merged. Errors are never merged, because each one must be fixed. */
-function wordsOf(diagnostic: Diagnostic): unknown {
+function getMergeKey(diagnostic: Diagnostic): unknown {
   const { at, severity, suggestion, notes, ...words } = diagnostic;
   return severity === 'error' || !at || notes.length > 0
     ? diagnostic
@@ -199,7 +207,7 @@ interface Drawing {
 /** Renders the diagnostics for a terminal or a log, in the given order. Returns an empty string if there are none. */
 export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = {}): string {
   if (all.length === 0) return '';
-  const diagnostics = oncePerMistake(all);
+  const diagnostics = mergeRepeatedMessages(all);
   const sources = new Map((options.sources ?? []).map((source) => [source.name, source.lines]));
   const drawing: Drawing = { sources, colours: options.colours ?? noColours };
   const kinds = [...groupedBy(diagnostics, ({ severity, code }) => `${severity} ${code}`).values()];
@@ -208,43 +216,43 @@ export function renderHuman(all: readonly Diagnostic[], options: HumanOptions = 
   const blocks = [
     ...diagnostics
       .filter((diagnostic) => !later.has(diagnostic))
-      .map((diagnostic) => renderBlock(diagnostic, drawing)),
-    ...rests.flatMap((rest) => renderRest(rest, drawing)),
-    renderTally(diagnostics),
+      .map((diagnostic) => renderMessage(diagnostic, drawing)),
+    ...rests.flatMap((rest) => renderRemainingMessages(rest, drawing)),
+    renderMessageCounts(diagnostics),
   ];
   return `${blocks.join('\n\n')}\n`;
 }
 
-function renderBlock(diagnostic: Diagnostic, drawing: Drawing): string {
+function renderMessage(diagnostic: Diagnostic, drawing: Drawing): string {
   const { at, detail, notes, help, suggestion } = diagnostic;
-  const lines = [headLine(diagnostic, diagnostic.summary, drawing.colours)];
-  if (at) lines.push(...renderPlace(at, drawing));
-  if (detail !== undefined) lines.push(...paragraph(detail));
+  const lines = [renderHeadline(diagnostic, diagnostic.summary, drawing.colours)];
+  if (at) lines.push(...renderSourceExcerpt(at, drawing));
+  if (detail !== undefined) lines.push(...renderParagraph(detail));
   for (const note of notes) {
-    lines.push(...paragraph(note.text, 'note: '));
-    if (note.at) lines.push(...renderPlace(note.at, drawing, 0));
+    lines.push(...renderParagraph(note.text, 'note: '));
+    if (note.at) lines.push(...renderSourceExcerpt(note.at, drawing, 0));
   }
-  if (help !== undefined) lines.push(...paragraph(help, 'help: '));
+  if (help !== undefined) lines.push(...renderParagraph(help, 'help: '));
   if (suggestion) lines.push(...renderSuggestion(suggestion, drawing));
   return lines.join('\n');
 }
 
-function headLine({ severity, code }: Diagnostic, summary: string, colours: Colours): string {
+function renderHeadline({ severity, code }: Diagnostic, summary: string, colours: Colours): string {
   return `${colours.severity(severity, `${severity}[${code}]`)}: ${colours.bold(visibleLine(summary))}`;
 }
 
-function placeName({ file, line, column }: Span): string {
+function formatPosition({ file, line, column }: Span): string {
   return `${visibleLine(file)}:${line}:${column}`;
 }
 
-function renderPlace(at: Span, { sources, colours }: Drawing, context?: number): string[] {
-  const frame = codeFrame(sources.get(at.file) ?? [], at, context);
+function renderSourceExcerpt(at: Span, { sources, colours }: Drawing, context?: number): string[] {
+  const frame = renderCodeFrame(sources.get(at.file) ?? [], at, context);
   const width = Math.max(4, ...frame.map(({ gutter }) => gutter.length));
   const drawn = frame.map(({ gutter, text }) => {
     const left = colours.faint(`${margin}${gutter.padStart(width)} ${gutter ? '│' : '╵'}`);
     return `${left} ${gutter ? text : colours.bold(text)}`.trimEnd();
   });
-  return [`${margin}${placeName(at)}`, ...drawn];
+  return [`${margin}${formatPosition(at)}`, ...drawn];
 }
 
 /**
@@ -255,38 +263,38 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
   const { at, text } = suggestion;
   const line = sources.get(at.file)?.[at.line - 1];
   if (line === undefined || at.endLine !== at.line || text.includes('\n')) {
-    return paragraph(text.trimEnd(), 'write: ');
+    return renderParagraph(text.trimEnd(), 'write: ');
   }
   const better = line.slice(0, at.column - 1) + text + line.slice(at.endColumn - 1);
   // If the correction deletes the only text in the line, there is nothing to show.
   if (better.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
-  const drawn = codeFrame([better], { file: at.file, ...end })[0]?.text ?? better;
+  const drawn = renderCodeFrame([better], { file: at.file, ...end })[0]?.text ?? better;
   const gutter = colours.faint(`${margin}${`${at.line}`.padStart(4)} │`);
   return [`${margin}write:`, `${gutter} ${colours.added(drawn)}`];
 }
 
 /** Indents a text below the first line of a message, and keeps its line breaks. */
-function paragraph(text: string, label = ''): string[] {
+function renderParagraph(text: string, label = ''): string[] {
   const [first = '', ...others] = visibleText(text).replaceAll('\t', '  ').split('\n');
   const indent = margin + ' '.repeat(label.length);
   return [`${margin}${label}${first}`, ...others.map((line) => (indent + line).trimEnd())];
 }
 
-function renderRest(rest: readonly Diagnostic[], { colours }: Drawing): string | [] {
+function renderRemainingMessages(rest: readonly Diagnostic[], { colours }: Drawing): string | [] {
   const [first] = rest;
   if (!first) return [];
   const shown = rest.slice(0, listed[first.severity]);
   const lines = shown.map(
     ({ at, summary, help, suggestion }) =>
-      `${margin}${at ? `${placeName(at)}: ` : ''}${visibleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,
+      `${margin}${at ? `${formatPosition(at)}: ` : ''}${visibleLine(suggestion && help ? `${summary}; ${help}` : summary)}`,
   );
   if (shown.length < rest.length) lines.push(`${margin}and ${rest.length - shown.length} more`);
-  return [headLine(first, `${rest.length} more of this kind`, colours), ...lines].join('\n');
+  return [renderHeadline(first, `${rest.length} more of this kind`, colours), ...lines].join('\n');
 }
 
 /** Renders the last line of the output, which counts the messages and shows how to get an explanation. */
-function renderTally(diagnostics: readonly Diagnostic[]): string {
+function renderMessageCounts(diagnostics: readonly Diagnostic[]): string {
   const [code, ...others] = new Set(diagnostics.map((diagnostic) => diagnostic.code));
   const counts = Object.entries(countSeverities(diagnostics)).filter(([, count]) => count > 0);
   const said = counts.map(([severity, count]) => `${count} ${severity}${count === 1 ? '' : 's'}`).join(', ');

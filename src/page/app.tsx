@@ -4,7 +4,7 @@ import { ClusterView } from './cluster-view.tsx';
 import { Configurations } from './configurations.tsx';
 import { example } from './example.ts';
 import { MigrationView } from './migration-view.tsx';
-import { Changes, ResultView } from './result-view.tsx';
+import { ChangesSection, ResultView } from './result-view.tsx';
 import { type GivenPage, translateFiles, useTranslation } from './translated.ts';
 
 export function App({ given }: { readonly given: GivenPage }) {
@@ -42,7 +42,7 @@ export function App({ given }: { readonly given: GivenPage }) {
             onOptions={setOptions}
           />
         )}
-        {subject && <Changes files={files} options={options} />}
+        {subject && <ChangesSection files={files} options={options} />}
       </main>
       <footer>kp2pcm {version}</footer>
     </>

@@ -17,7 +17,7 @@ const unix = 3;
  * Downloads a ZIP archive with the files that `kp2pcm -o migration WORDS…` would write. The scripts in it are
  * executable.
  */
-export function download(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
+export function downloadArchive(plan: Plan, words: readonly string[], { pcs }: PageOptions): void {
   const artefacts = emitArtefacts(plan, undefined, pcs);
   const checksums = { name: checksumsName, text: checksumsFile(artefacts, words), executable: false };
   const attributes = {

@@ -9,7 +9,7 @@ interface Props {
 }
 
 /** A group of radio buttons that is styled as tabs. */
-export function Choice({ title, names, chosen, onChoose }: Props) {
+export function TabSelector({ title, names, chosen, onChoose }: Props) {
   const group = useId();
   return (
     <fieldset class="choice">

@@ -42,7 +42,7 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
         const switches = own.length > 0 && (
           <div class="switches">
             {own.map((change) => (
-              <Switch key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
+              <FailureButton key={JSON.stringify(change.breaks)} {...{ change, step, onEvent }} />
             ))}
           </div>
         );
@@ -54,13 +54,13 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
               {isTall && switches}
             </div>
             {drawn.map((instance) => (
-              <Slot key={instance.group} {...{ plan, instance, node: name, step, marked }} />
+              <GroupBox key={instance.group} {...{ plan, instance, node: name, step, marked }} />
             ))}
             <div class="node-foot">
               {plan.instances.length > drawnGroups && (
                 <p>and {plan.instances.length - drawnGroups} more groups</p>
               )}
-              <Services title="on every node" ids={clonesIn(plan)} />
+              <ServiceList title="on every node" ids={listClonedServices(plan)} />
               {!isTall && switches}
             </div>
           </li>
@@ -72,9 +72,9 @@ export function ClusterPicture({ plan, step, changes = [], onEvent, marked }: Cl
 
 type SwitchProps = Pick<ClusterPictureProps, 'step' | 'onEvent'> & { readonly change: Change };
 
-function Switch({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
+function FailureButton({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
   const isBroken = !happens(step.conditions, breaks);
-  const action = inWords(isBroken ? heals : breaks);
+  const action = getButtonLabel(isBroken ? heals : breaks);
   return (
     <button
       type="button"
@@ -88,7 +88,7 @@ function Switch({ change: { breaks, heals }, step, onEvent }: SwitchProps) {
 }
 
 /** Returns the label of the button that triggers an event. */
-function inWords(event: ClusterEvent): string {
+function getButtonLabel(event: ClusterEvent): string {
   if (event.kind === 'writes') return `Write ${event.value} to ${event.object.name}`;
   if (!('object' in event)) return event.kind === 'returns' ? 'Switch on' : 'Switch off';
   const { kind, name } = event.object;
@@ -104,7 +104,7 @@ type SlotProps = Pick<ClusterPictureProps, 'plan' | 'step' | 'marked'> & {
 };
 
 /** Draws one group on one node. The box is filled if the group runs on that node. */
-function Slot({ plan, instance, node, step, marked }: SlotProps) {
+function GroupBox({ plan, instance, node, step, marked }: SlotProps) {
   const followed = plan.followed?.find(({ group }) => group === instance.group);
   if (followed)
     return (
@@ -132,15 +132,15 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
           </div>
         ))}
       {isHere && more > 0 && <div>and {more} more</div>}
-      {isHere && <Services title="moves with the VIPs" ids={membersOf(plan, instance.group)} />}
+      {isHere && <ServiceList title="moves with the VIPs" ids={listServicesInGroup(plan, instance.group)} />}
       <small>
         {step.conditions.away.has(node) ? (
           'down'
         ) : (
           <>
-            {scoreInWords('Keepalived', keepalived.scores.get(node))}
+            {describeScore('Keepalived', keepalived.scores.get(node))}
             <br />
-            {scoreInWords('Pacemaker', pacemaker.scores.get(node))}
+            {describeScore('Pacemaker', pacemaker.scores.get(node))}
           </>
         )}
       </small>
@@ -148,29 +148,29 @@ function Slot({ plan, instance, node, step, marked }: SlotProps) {
   );
 }
 
-function scoreInWords(who: string, score = 'does not use this node'): string {
+function describeScore(who: string, score = 'does not use this node'): string {
   return `${who}${isScore(score) ? ':' : ''} ${score}`;
 }
 
-function servicesIn(plan: Plan): string[] {
+function listServiceIds(plan: Plan): string[] {
   return servicesOf(plan).map(({ id }) => id);
 }
 
-function clonesIn(plan: Plan): string[] {
+function listClonedServices(plan: Plan): string[] {
   const cloned = new Set(
     plan.resources.flatMap((resource) => (resource.kind === 'clone' ? resource.of : [])),
   );
-  return servicesIn(plan).filter((id) => cloned.has(id));
+  return listServiceIds(plan).filter((id) => cloned.has(id));
 }
 
-function membersOf(plan: Plan, group: string): string[] {
+function listServicesInGroup(plan: Plan, group: string): string[] {
   const members = plan.resources.flatMap((resource) =>
     resource.kind === 'group' && resource.id === group ? resource.members : [],
   );
-  return servicesIn(plan).filter((id) => members.includes(id));
+  return listServiceIds(plan).filter((id) => members.includes(id));
 }
 
-function Services({ title, ids }: { readonly title: string; readonly ids: readonly string[] }) {
+function ServiceList({ title, ids }: { readonly title: string; readonly ids: readonly string[] }) {
   return ids.length > 0 ? (
     <small>
       {title}: {ids.join(', ')}
@@ -192,7 +192,7 @@ interface ClusterViewProps {
  */
 export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
-  const changes = useMemo(() => oneForEach(changesOf(subject.elections)), [subject]);
+  const changes = useMemo(() => keepOneFailurePerObject(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
     // After the user edits a file, events that are no longer possible are dropped.
     const known = new Set(
@@ -227,12 +227,12 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
         changes={changes}
         onEvent={(event) => setEvents([...chosen, event])}
       />
-      <div aria-live="polite">{step.event !== undefined && <Event step={step} />}</div>
+      <div aria-live="polite">{step.event !== undefined && <EventSummary step={step} />}</div>
       {events.length > 0 && (
         <details>
           <summary>Earlier events ({events.length})</summary>
           {events.map((event, index) => (
-            <Event key={events.length - index} step={event} />
+            <EventSummary key={events.length - index} step={event} />
           ))}
         </details>
       )}
@@ -246,7 +246,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
 }
 
 /** Keeps one failure per node and object. A tracked file has several possible values, but needs only one button. */
-function oneForEach(changes: readonly Change[]): Change[] {
+function keepOneFailurePerObject(changes: readonly Change[]): Change[] {
   const byThing = new Map<string, Change>();
   for (const change of changes) {
     const { breaks } = change;
@@ -258,7 +258,7 @@ function oneForEach(changes: readonly Change[]): Change[] {
 
 const shownGroups = 5;
 
-function Event({ step }: { readonly step: SimulatedStep }) {
+function EventSummary({ step }: { readonly step: SimulatedStep }) {
   const moved = step.groups.filter(({ keepalived, pacemaker }) =>
     [keepalived, pacemaker].some(({ sentence }) => !sentence.startsWith('keeps')),
   );
@@ -267,7 +267,7 @@ function Event({ step }: { readonly step: SimulatedStep }) {
     <div class="event">
       <strong>{step.event}</strong>
       {told.slice(0, shownGroups).map((group) => (
-        <GroupEvent key={group.group} {...group} />
+        <GroupReaction key={group.group} {...group} />
       ))}
       {step.faults.map(({ summary, detail, help }) => (
         <p key={summary}>
@@ -279,7 +279,7 @@ function Event({ step }: { readonly step: SimulatedStep }) {
   );
 }
 
-function GroupEvent({ group, keepalived, pacemaker, announcedBy }: SimulatedGroup) {
+function GroupReaction({ group, keepalived, pacemaker, announcedBy }: SimulatedGroup) {
   return (
     <dl>
       <dt>{group}</dt>

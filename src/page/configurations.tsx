@@ -1,18 +1,18 @@
 import type { TargetedEvent } from 'preact';
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Diagnostic, Span } from '../index.ts';
-import { Choice } from './choice.tsx';
+import { TabSelector } from './choice.tsx';
 import { example } from './example.ts';
 import {
-  arranged,
-  contentOf,
+  addFiles,
+  findMainFiles,
   isEmpty,
-  mainFiles,
+  makePathsRelative,
   type PageFile,
-  readChosen,
-  readDropped,
+  readChosenFiles,
+  readDroppedFiles,
   textOf,
-  withFiles,
+  toTextContent,
 } from './file-set.ts';
 import { Messages } from './messages.tsx';
 import type { Translated } from './translated.ts';
@@ -26,9 +26,9 @@ interface AddedFilesProps {
 }
 
 /** The buttons for adding files to the page. */
-function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
-  const choose = async ({ currentTarget }: TargetedEvent<HTMLInputElement>) => {
-    const added = await readChosen(currentTarget.files);
+function AddFileButtons({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
+  const addChosenFiles = async ({ currentTarget }: TargetedEvent<HTMLInputElement>) => {
+    const added = await readChosenFiles(currentTarget.files);
     currentTarget.value = '';
     onAdd(added);
   };
@@ -37,11 +37,15 @@ function AddedFiles({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
     <div class="row">
       <label class={isFirst ? 'button main' : 'button'}>
         {isFirst ? 'Choose files' : 'Add files'}
-        <input type="file" multiple onChange={choose} />
+        <input type="file" multiple onChange={addChosenFiles} />
       </label>
       <label class="button">
         {isFirst ? 'Choose a directory' : 'Add a directory'}
-        <input type="file" ref={(input) => input?.setAttribute('webkitdirectory', '')} onChange={choose} />
+        <input
+          type="file"
+          ref={(input) => input?.setAttribute('webkitdirectory', '')}
+          onChange={addChosenFiles}
+        />
       </label>
       <button type="button" onClick={() => (isFirst ? onAdd(example) : onNew())}>
         {isFirst ? 'Show an example' : 'Add an empty file'}
@@ -72,7 +76,7 @@ function Editor({ file, diagnostics, place, onText }: EditorProps) {
   const text = textOf(file);
   const lines = text.split('\n');
   useEffect(() => {
-    if (field.current && place?.file === file.path) showPlace(field.current, lines, place);
+    if (field.current && place?.file === file.path) selectSpan(field.current, lines, place);
   }, [place]);
   // The most severe message of a line is sorted last, so that it wins in the map.
   const marked = new Map(
@@ -108,11 +112,11 @@ function Editor({ file, diagnostics, place, onText }: EditorProps) {
 
 const order = ['error', 'warning', 'note'];
 
-function showPlace(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
-  const offset = (line: number, column: number) =>
+function selectSpan(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
+  const toTextOffset = (line: number, column: number) =>
     lines.slice(0, line - 1).reduce((sum, { length }) => sum + length + 1, 0) + column - 1;
   field.focus();
-  field.setSelectionRange(offset(at.line, at.column), offset(at.endLine, at.endColumn));
+  field.setSelectionRange(toTextOffset(at.line, at.column), toTextOffset(at.endLine, at.endColumn));
   const lineHeight = Number.parseFloat(getComputedStyle(field).lineHeight);
   field.scrollTop = (at.line - 4) * lineHeight;
 }
@@ -144,7 +148,7 @@ function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsPr
           onChange={({ currentTarget: { value } }) => rename(value.trim())}
         />
       </label>
-      {mainFiles(files).includes(file) && (
+      {findMainFiles(files).includes(file) && (
         <label>
           Node{' '}
           <input
@@ -156,14 +160,17 @@ function FileFields({ file, files, translated, onChange, onFiles }: FileFieldsPr
           />
         </label>
       )}
-      <button type="button" onClick={() => onFiles(arranged(files.filter((other) => other !== file)))}>
+      <button
+        type="button"
+        onClick={() => onFiles(makePathsRelative(files.filter((other) => other !== file)))}
+      >
         Remove {file.path}
       </button>
     </div>
   );
 }
 
-const emptyFile: PageFile = { path: 'keepalived.conf', content: contentOf('') };
+const emptyFile: PageFile = { path: 'keepalived.conf', content: toTextContent('') };
 
 interface ConfigurationsProps {
   readonly title: string;
@@ -178,42 +185,42 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
   const [chosen, setChosen] = useState(0);
   const [place, setPlace] = useState<Span>();
   const [isRefused, setRefused] = useState(false);
-  const [isOpen, setOpen] = useFold(translated.subject !== undefined);
+  const [isOpen, setOpen] = useCollapseOnPhone(translated.subject !== undefined);
   const file = files[chosen] ?? files[0] ?? emptyFile;
-  const change = (changed: Partial<PageFile>) =>
+  const updateSelectedFile = (changed: Partial<PageFile>) =>
     onFiles(
       files.length === 0
         ? [{ ...file, ...changed }]
-        : arranged(files.map((other) => (other === file ? { ...file, ...changed } : other))),
+        : makePathsRelative(files.map((other) => (other === file ? { ...file, ...changed } : other))),
     );
-  const add = (added: readonly PageFile[]) => {
-    const all = withFiles(files, added);
+  const addAndSelectFiles = (added: readonly PageFile[]) => {
+    const all = addFiles(files, added);
     onFiles(all);
     setChosen(all.findIndex(({ content }) => content === added[0]?.content));
   };
   const addEmpty = () => {
-    onFiles([...files, nextFile(files)]);
+    onFiles([...files, createEmptyFile(files)]);
     setChosen(files.length);
   };
-  const drop = async (event: DragEvent) => {
+  const handleDrop = async (event: DragEvent) => {
     event.preventDefault();
     event.stopPropagation();
     // A page that was opened from a file: URL may not be allowed to read dropped directories.
-    const read = await readDropped(event.dataTransfer).catch(() => undefined);
+    const read = await readDroppedFiles(event.dataTransfer).catch(() => undefined);
     setRefused(read === undefined);
-    if (read) add(read);
+    if (read) addAndSelectFiles(read);
   };
   const diagnostics = files.every(isEmpty) ? [] : translated.translation.diagnostics;
   return (
-    <section aria-labelledby={heading} class="configurations" onDrop={drop}>
+    <section aria-labelledby={heading} class="configurations" onDrop={handleDrop}>
       <details open={isOpen} onToggle={({ currentTarget: { open } }) => setOpen(open)}>
         <summary>
           <h2 id={heading}>{title}</h2>
           {!isOpen && <small>{files.map(({ path }) => path).join(', ')}</small>}
         </summary>
-        <AddedFiles files={files} isRefused={isRefused} onAdd={add} onNew={addEmpty} />
+        <AddFileButtons files={files} isRefused={isRefused} onAdd={addAndSelectFiles} onNew={addEmpty} />
         {files.length > 1 && (
-          <Choice
+          <TabSelector
             title="File"
             names={files.map(({ path }) => path)}
             chosen={files.indexOf(file)}
@@ -224,9 +231,11 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
           file={file}
           diagnostics={diagnostics}
           place={place}
-          onText={(text) => change({ content: contentOf(text) })}
+          onText={(text) => updateSelectedFile({ content: toTextContent(text) })}
         />
-        {files.length > 0 && <FileFields {...{ file, files, translated, onFiles }} onChange={change} />}
+        {files.length > 0 && (
+          <FileFields {...{ file, files, translated, onFiles }} onChange={updateSelectedFile} />
+        )}
       </details>
       <Messages
         diagnostics={diagnostics}
@@ -241,7 +250,7 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
 }
 
 /** On a phone, collapses the files section once, when the first cluster appears. After that, the user controls it. */
-function useFold(hasCluster: boolean) {
+function useCollapseOnPhone(hasCluster: boolean) {
   const fold = useState(true);
   const isDone = useRef(false);
   useLayoutEffect(() => {
@@ -252,7 +261,7 @@ function useFold(hasCluster: boolean) {
   return fold;
 }
 
-function nextFile(files: readonly PageFile[]): PageFile {
+function createEmptyFile(files: readonly PageFile[]): PageFile {
   let number = files.length + 1;
   while (files.some(({ path }) => path === `node${number}.conf`)) number++;
   return { ...emptyFile, path: `node${number}.conf` };

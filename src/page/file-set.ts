@@ -14,25 +14,27 @@ import {
   type TranslateOptions,
 } from '../index.ts';
 
-const readOne = async (path: string, file: File): Promise<PageFile> => ({
+const readPageFile = async (path: string, file: File): Promise<PageFile> => ({
   path,
   content: decodeText(new Uint8Array(await file.arrayBuffer())),
 });
 
 /** Reads the files from a file input. If the user chose a directory, the files keep their relative paths. */
-export function readChosen(files: FileList | null): Promise<PageFile[]> {
-  return Promise.all([...(files ?? [])].map((file) => readOne(file.webkitRelativePath || file.name, file)));
+export function readChosenFiles(files: FileList | null): Promise<PageFile[]> {
+  return Promise.all(
+    [...(files ?? [])].map((file) => readPageFile(file.webkitRelativePath || file.name, file)),
+  );
 }
 
 /** Reads the dropped files, and all files inside dropped directories. */
-export async function readDropped(dropped: DataTransfer | null): Promise<PageFile[]> {
+export async function readDroppedFiles(dropped: DataTransfer | null): Promise<PageFile[]> {
   // The browser invalidates the dropped items at the first await, so their entries and files are collected first.
   const items = [...(dropped?.items ?? [])].map(
     (item) => [item.webkitGetAsEntry(), item.getAsFile()] as const,
   );
   const found = items.map(([entry, file]) => {
     if (entry?.isDirectory) return readDirectory(entry as FileSystemDirectoryEntry);
-    return file ? readOne(file.name, file) : [];
+    return file ? readPageFile(file.name, file) : [];
   });
   return (await Promise.all(found)).flat();
 }
@@ -54,7 +56,7 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
       const file = await new Promise<File>((resolve, reject) =>
         (entry as FileSystemFileEntry).file(resolve, reject),
       );
-      return readOne(entry.fullPath.slice(1), file);
+      return readPageFile(entry.fullPath.slice(1), file);
     }),
   );
   return files.flat();
@@ -76,7 +78,7 @@ export type PageOptions = Omit<TranslateOptions, 'companion' | 'earlierPlan' | '
   readonly bystander?: readonly string[];
 };
 
-export const contentOf = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
+export const toTextContent = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
 
 export function textOf({ content }: PageFile): string {
   return content.kind === 'text' ? content.text.replaceAll('\r\n', '\n') : '';
@@ -86,51 +88,51 @@ export function isEmpty(file: PageFile): boolean {
   return file.content.kind === 'text' && textOf(file).trim() === '';
 }
 
-function isSettings({ path }: PageFile): boolean {
+function isYamlFile({ path }: PageFile): boolean {
   return /\.ya?ml$/.test(path);
 }
 
-const placeOf = ({ place, path }: PageFile) => place ?? path;
-const isUsual = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
+const getFullPath = ({ place, path }: PageFile) => place ?? path;
+const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
 
 /**
  * Adds files to the set. A file replaces an earlier one with the same path. A second keepalived.conf is kept as another
  * node's file, because the browser does not reveal its directory.
  */
-export function withFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
+export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmpty(file));
   for (const file of added) {
-    const known = all.findIndex((candidate) => placeOf(candidate) === placeOf(file));
+    const known = all.findIndex((candidate) => getFullPath(candidate) === getFullPath(file));
     if (known < 0) all.push(file);
-    else if (placeOf(file) === 'keepalived.conf' && textOf(file) !== textOf(all[known] ?? file))
+    else if (getFullPath(file) === 'keepalived.conf' && textOf(file) !== textOf(all[known] ?? file))
       all.push({ ...file, place: `node${all.length + 1}/keepalived.conf` });
     else all[known] = { ...all[known], ...file };
   }
-  return arranged(all);
+  return makePathsRelative(all);
 }
 
 /** Sets the path of each file relative to the common directory of all files, as the command line does. */
-export function arranged(files: readonly PageFile[]): readonly PageFile[] {
-  const [first = [], ...others] = files.map((file) => placeOf(file).split('/').slice(0, -1));
+export function makePathsRelative(files: readonly PageFile[]): readonly PageFile[] {
+  const [first = [], ...others] = files.map((file) => getFullPath(file).split('/').slice(0, -1));
   const differs = first.findIndex((name, index) => others.some((directories) => directories[index] !== name));
   const shared = (differs < 0 ? first : first.slice(0, differs)).join('/');
   return files.map((file) => {
-    const place = placeOf(file);
+    const place = getFullPath(file);
     return { ...file, place, path: shared === '' ? place : place.slice(shared.length + 1) };
   });
 }
 
-function treeOf(files: readonly PageFile[]): FileTree {
+function toFileTree(files: readonly PageFile[]): FileTree {
   return memoryFileTree(new Map(files.map(({ path, content }) => [path, content])));
 }
 
 /** Returns the main configuration file of each node. Included files and empty files are left out. */
-export function mainFiles(files: readonly PageFile[]): readonly PageFile[] {
+export function findMainFiles(files: readonly PageFile[]): readonly PageFile[] {
   const included = includedFiles(
-    treeOf(files),
+    toFileTree(files),
     files.map(({ path }) => path),
   );
-  const mains = files.filter((file) => !isSettings(file) && !included.has(file.path));
+  const mains = files.filter((file) => !isYamlFile(file) && !included.has(file.path));
   const filled = mains.filter((file) => !isEmpty(file));
   return filled.length > 0 ? filled : mains;
 }
@@ -142,9 +144,9 @@ interface Given {
   readonly words: readonly string[];
 }
 
-export function givenBy(files: readonly PageFile[], options: PageOptions): Given {
+export function buildTranslationInput(files: readonly PageFile[], options: PageOptions): Given {
   const { bystander: _, ...others } = options;
-  const settings = files.find((file) => isSettings(file) && !isEmpty(file));
+  const settings = files.find((file) => isYamlFile(file) && !isEmpty(file));
   const flags = Object.entries({
     ...options,
     // A file named kp2pcm.yaml is found automatically, so only another name needs --companion.
@@ -154,26 +156,26 @@ export function givenBy(files: readonly PageFile[], options: PageOptions): Given
     const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return [value === true ? flag : `${flag}=${value}`];
   });
-  const mains = mainFiles(files);
+  const mains = findMainFiles(files);
   // A single configuration with included files gets a node name, so that its absolute includes are looked up among
   // those files.
-  const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isSettings(file));
-  const named = mains.map((file, index) => nodesOf(file, index, isAlone));
+  const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
+  const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
   return {
-    input: { nodes: named.flatMap(({ nodes }) => nodes), files: treeOf(files), options: others },
+    input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
     read: settings && readSettings(settings),
     words: [...flags, ...named.flatMap(({ words }) => words)],
   };
 }
 
 /** Returns the nodes that use a file, and the command line arguments that would name the same nodes. */
-function nodesOf(file: PageFile, index: number, isAlone: boolean) {
+function assignNodesToFile(file: PageFile, index: number, isAlone: boolean) {
   const { path } = file;
   const told = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   const own = nodeNameOfFile(path);
-  const around = isUsual(path) ? nodeNameOfDirectory(`/${placeOf(file)}`) : undefined;
+  const around = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
   const isUnnamed = isAlone && told.length !== 1 && around === undefined;
-  const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isUsual(path));
+  const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isKeepalivedConf(path));
   const input = { path, absoluteIncludes: isTree ? 'own-tree' : 'this-machine' } as const;
   const [name = own ?? around ?? `node${index + 1}`, ...others] = told;
   if (isUnnamed && others.length > 0)

@@ -12,7 +12,7 @@ interface Bar {
 }
 
 /** The timeline of one script. The bars of each lane together cover all phases. */
-export interface Course {
+export interface Timeline {
   readonly title: string;
   readonly script: string;
   readonly moments: readonly string[];
@@ -21,64 +21,72 @@ export interface Course {
 }
 
 /** Returns the timelines of the migration and the rollback, which show what is running in each phase. */
-export function migrationOf(plan: Plan, start: SimulatedStep): readonly [there: Course, back: Course] {
-  const holders = addressesByNode(plan, start);
-  const stays = (text: string) => [bar('address', 4, text)];
-  const addresses = [...holders].map(([node, held]) => stays(`${node}: ${inWords(held)}`));
+export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [there: Timeline, back: Timeline] {
+  const holders = groupVipsByNode(plan, start);
+  const createVipLane = (text: string) => [createBar('address', 4, text)];
+  const addresses = [...holders].map(([node, held]) => createVipLane(`${node}: ${formatNameList(held)}`));
   const more = addresses.length - mostNamed;
-  const shown = more > 1 ? [...addresses.slice(0, mostNamed), stays(`and on ${more} more nodes`)] : addresses;
+  const shown =
+    more > 1 ? [...addresses.slice(0, mostNamed), createVipLane(`and on ${more} more nodes`)] : addresses;
   const nodes = plan.nodes.map(({ name }) => name);
-  const there: Course = {
+  const there: Timeline = {
     title: 'Migration',
     script: 'migrate.sh',
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
       // The duration of the gap comes from docs/measured.md.
-      [keepalived(2, nodes), bar('gap', 1, 'no failover for about 0.1 s'), bar('nothing', 1)],
-      [bar('nothing', 1), watching, pacemaker],
+      [
+        createKeepalivedBar(2, nodes),
+        createBar('gap', 1, 'no failover for about 0.1 s'),
+        createBar('nothing', 1),
+      ],
+      [createBar('nothing', 1), watching, pacemaker],
     ],
     note: 'The VIPs stay up on their current nodes. In the measurements, no packet was lost.',
   };
-  const back: Course = {
+  const back: Timeline = {
     title: 'Rollback',
     script: 'rollback.sh',
     moments: ['Migrated', 'Paused', 'Handover', 'Rolled back'],
     lanes: [
       ...shown,
-      [pacemaker, watching, bar('nothing', 1)],
-      ...returning(nodes, (name) => holders.has(name)),
+      [pacemaker, watching, createBar('nothing', 1)],
+      ...buildKeepalivedRollbackLanes(nodes, (name) => holders.has(name)),
     ],
-    note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${exceptionOf(plan)}`,
+    note: `You can roll back from every step of the migration. In the measurements, no packet was lost.${describeRollbackDowntime(plan)}`,
   };
   return [there, back];
 }
 
 /** Returns the lanes for Keepalived during a rollback. Keepalived starts first on the nodes that hold VIPs. */
-function returning(nodes: readonly string[], isHolder: (name: string) => boolean): Bar[][] {
+function buildKeepalivedRollbackLanes(
+  nodes: readonly string[],
+  isHolder: (name: string) => boolean,
+): Bar[][] {
   const [first, others] = [nodes.filter(isHolder), nodes.filter((name) => !isHolder(name))];
   if (first.length === 0 || others.length === 0)
-    return [[bar('nothing', 1), bar('gap', 1, 'no failover'), keepalived(2, nodes)]];
+    return [[createBar('nothing', 1), createBar('gap', 1, 'no failover'), createKeepalivedBar(2, nodes)]];
   return [
-    [bar('nothing', 2), keepalived(2, first)],
-    [bar('nothing', 1), bar('gap', 2, 'no failover'), keepalived(1, others)],
+    [createBar('nothing', 2), createKeepalivedBar(2, first)],
+    [createBar('nothing', 1), createBar('gap', 2, 'no failover'), createKeepalivedBar(1, others)],
   ];
 }
 
 /** The bar for the phases in which Pacemaker is in maintenance mode. */
-const watching = bar('watching', 2, 'Pacemaker in maintenance mode');
-const pacemaker = bar('pacemaker', 1, 'Pacemaker');
+const watching = createBar('watching', 2, 'Pacemaker in maintenance mode');
+const pacemaker = createBar('pacemaker', 1, 'Pacemaker');
 
-function keepalived(moments: number, nodes: readonly string[]): Bar {
-  return bar('keepalived', moments, `Keepalived on ${inWords(nodes)}`);
+function createKeepalivedBar(moments: number, nodes: readonly string[]): Bar {
+  return createBar('keepalived', moments, `Keepalived on ${formatNameList(nodes)}`);
 }
 
-function bar(kind: Bar['kind'], moments: number, text = ''): Bar {
+function createBar(kind: Bar['kind'], moments: number, text = ''): Bar {
   return { kind, moments, text };
 }
 
 /** Returns the VIPs of each node that holds at least one. */
-function addressesByNode({ nodes, instances }: Plan, { groups }: SimulatedStep): Map<string, string[]> {
+function groupVipsByNode({ nodes, instances }: Plan, { groups }: SimulatedStep): Map<string, string[]> {
   const byNode = nodes.map(({ name }) => {
     const held = groups.flatMap(({ group, keepalived }) => (keepalived.nodes.includes(name) ? group : []));
     const own = instances.filter(({ group }) => held.includes(group));
@@ -88,14 +96,16 @@ function addressesByNode({ nodes, instances }: Plan, { groups }: SimulatedStep):
 }
 
 /** Returns a sentence about the VIPs that have downtime during a rollback, or an empty string if there are none. */
-function exceptionOf({ instances }: Plan): string {
+function describeRollbackDowntime({ instances }: Plan): string {
   const some = instances.flatMap(({ addresses }) =>
     addresses.flatMap(({ address, byInterface }) => (byInterface ? address : [])),
   );
-  return some.length === 0 ? '' : ` These VIPs are down until Keepalived has started: ${inWords(some)}.`;
+  return some.length === 0
+    ? ''
+    : ` These VIPs are down until Keepalived has started: ${formatNameList(some)}.`;
 }
 
-function inWords(names: readonly string[]): string {
+function formatNameList(names: readonly string[]): string {
   const more = names.length - mostNamed;
   const shown = more > 0 ? [...names.slice(0, mostNamed - 1), `${more + 1} more`] : names;
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter((part) => part !== '').join(' and ');
@@ -105,21 +115,21 @@ function inWords(names: readonly string[]): string {
 export function MigrationView({ subject }: { readonly subject: VerificationSubject }) {
   const courses = useMemo(() => {
     const [start] = simulate(subject, []);
-    return start ? migrationOf(subject.plan, start) : [];
+    return start ? buildTimelines(subject.plan, start) : [];
   }, [subject]);
   return (
     <section aria-labelledby="migration">
       <h2 id="migration">The migration</h2>
       <div class="sides">
         {courses.map((course) => (
-          <CourseTable key={course.script} {...course} />
+          <TimelineTable key={course.script} {...course} />
         ))}
       </div>
     </section>
   );
 }
 
-function CourseTable({ title, script, moments, lanes, note }: Course) {
+function TimelineTable({ title, script, moments, lanes, note }: Timeline) {
   return (
     <figure>
       <table class="course">

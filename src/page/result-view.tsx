@@ -12,12 +12,12 @@ import {
   simulate,
   type VerificationSubject,
 } from '../index.ts';
-import { download } from './archive.ts';
-import { Choice } from './choice.tsx';
+import { downloadArchive } from './archive.ts';
+import { TabSelector } from './choice.tsx';
 import { ClusterPicture } from './cluster-view.tsx';
 import { Configurations } from './configurations.tsx';
 import type { PageFile, PageOptions } from './file-set.ts';
-import { commandFor, useTranslation } from './translated.ts';
+import { formatCommandLine, useTranslation } from './translated.ts';
 
 /**
  * Renders the Markdown report. Tokens become elements directly, so text from a configuration is never interpreted as
@@ -25,15 +25,15 @@ import { commandFor, useTranslation } from './translated.ts';
  */
 function MarkdownText({ text }: { readonly text: string }) {
   const tokens = useMemo(() => lexer(text), [text]);
-  return <>{tokens.map(elementOf)}</>;
+  return <>{tokens.map(renderToken)}</>;
 }
 
-function inside(token: Token) {
-  return 'tokens' in token && token.tokens ? token.tokens.map(elementOf) : plain(token);
+function renderChildren(token: Token) {
+  return 'tokens' in token && token.tokens ? token.tokens.map(renderToken) : decodeTokenText(token);
 }
 
 /** Returns the text of a token with its character references decoded, which the Markdown lexer does not do. */
-function plain(token: Token): string {
+function decodeTokenText(token: Token): string {
   const text = 'text' in token ? token.text : token.raw;
   return text.replace(/&(amp|lt|gt|quot|#(\d+));/g, (_: string, name: string, code?: string) =>
     code === undefined ? references[name as keyof typeof references] : String.fromCodePoint(Number(code)),
@@ -42,35 +42,35 @@ function plain(token: Token): string {
 
 const references = { amp: '&', lt: '<', gt: '>', quot: '"' };
 
-function elementOf(token: Token, key: number) {
+function renderToken(token: Token, key: number) {
   switch (token.type) {
     case 'heading': {
       const Heading = `h${Math.min(6, token['depth'] + 2)}` as 'h3';
-      return <Heading key={key}>{inside(token)}</Heading>;
+      return <Heading key={key}>{renderChildren(token)}</Heading>;
     }
     case 'paragraph':
-      return <p key={key}>{inside(token)}</p>;
+      return <p key={key}>{renderChildren(token)}</p>;
     case 'list': {
       const { ordered, items } = token as Tokens.List;
       const List = ordered ? 'ol' : 'ul';
       return (
         <List key={key}>
           {items.map((item) => (
-            <li key={item.raw}>{item.tokens.map(elementOf)}</li>
+            <li key={item.raw}>{item.tokens.map(renderToken)}</li>
           ))}
         </List>
       );
     }
     case 'table':
-      return <Table key={key} {...(token as Tokens.Table)} />;
+      return <MarkdownTable key={key} {...(token as Tokens.Table)} />;
     case 'code':
       return <pre key={key}>{token['text']}</pre>;
     case 'codespan':
       return <code key={key}>{token['text']}</code>;
     case 'strong':
-      return <strong key={key}>{inside(token)}</strong>;
+      return <strong key={key}>{renderChildren(token)}</strong>;
     case 'em':
-      return <em key={key}>{inside(token)}</em>;
+      return <em key={key}>{renderChildren(token)}</em>;
     case 'br':
       return <br key={key} />;
     case 'checkbox':
@@ -78,17 +78,17 @@ function elementOf(token: Token, key: number) {
     case 'space':
       return null;
     default:
-      return <span key={key}>{inside(token)}</span>;
+      return <span key={key}>{renderChildren(token)}</span>;
   }
 }
 
-function Table({ header, rows }: Tokens.Table) {
+function MarkdownTable({ header, rows }: Tokens.Table) {
   return (
     <table>
       <thead>
         <tr>
           {header.map(({ tokens, text }) => (
-            <th key={text}>{tokens.map(elementOf)}</th>
+            <th key={text}>{tokens.map(renderToken)}</th>
           ))}
         </tr>
       </thead>
@@ -96,7 +96,7 @@ function Table({ header, rows }: Tokens.Table) {
         {rows.map((row, line) => (
           <tr key={line}>
             {row.map(({ tokens }, column) => (
-              <td key={column}>{tokens.map(elementOf)}</td>
+              <td key={column}>{tokens.map(renderToken)}</td>
             ))}
           </tr>
         ))}
@@ -115,12 +115,12 @@ interface ChangesProps {
  * The section that compares an old and a new configuration. It shows the output of `kp2pcm diff`, a picture of each
  * cluster, and two editors.
  */
-export function Changes({ files, options }: ChangesProps) {
+export function ChangesSection({ files, options }: ChangesProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <section aria-labelledby="changes">
       <h2 id="changes">What changes</h2>
-      {isOpen && <Comparison files={files} options={options} />}
+      {isOpen && <ComparisonEditors files={files} options={options} />}
       <div class="row">
         <button type="button" onClick={() => setOpen(!isOpen)}>
           {isOpen ? 'End the comparison' : 'Compare with another configuration'}
@@ -131,7 +131,7 @@ export function Changes({ files, options }: ChangesProps) {
   );
 }
 
-function Comparison({ files, options }: ChangesProps) {
+function ComparisonEditors({ files, options }: ChangesProps) {
   const [old, setOld] = useState(files);
   const [fresh, setFresh] = useState(files);
   const before = useTranslation(old, options);
@@ -139,7 +139,7 @@ function Comparison({ files, options }: ChangesProps) {
   return (
     <>
       {before.subject && after.subject ? (
-        <Compared before={before.subject} after={after.subject} />
+        <ComparisonResult before={before.subject} after={after.subject} />
       ) : (
         <p>The configurations cannot be compared because of an error. See the messages below.</p>
       )}
@@ -156,7 +156,7 @@ interface Sides {
   readonly after: VerificationSubject;
 }
 
-function Compared({ before, after }: Sides) {
+function ComparisonResult({ before, after }: Sides) {
   const { answer, commands, changes } = useMemo(() => {
     // The generated files are not compared, because the page lists the changed commands separately.
     const comparison = compareBundles({ ...before, artefacts: [] }, { ...after, artefacts: [] });
@@ -181,8 +181,8 @@ function Compared({ before, after }: Sides) {
         <p class="hint">Change the old or the new configuration, and see what that means for the cluster.</p>
       ) : (
         <div class="sides">
-          <Side title="The old cluster" subject={before} other={after} as="removed" />
-          <Side title="The new cluster" subject={after} other={before} as="new" />
+          <ComparedClusterPicture title="The old cluster" subject={before} other={after} as="removed" />
+          <ComparedClusterPicture title="The new cluster" subject={after} other={before} as="new" />
         </div>
       )}
     </>
@@ -201,7 +201,7 @@ interface SideProps {
   readonly as: 'new' | 'removed';
 }
 
-function Side({ title, subject, other, as }: SideProps) {
+function ComparedClusterPicture({ title, subject, other, as }: SideProps) {
   const addresses = addressesOf(subject);
   for (const address of addressesOf(other)) addresses.delete(address);
   const [step] = useMemo(() => simulate(subject, []), [subject]);
@@ -237,20 +237,25 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');
   }, [plan, view, options.pcs]);
-  const command = commandFor(words);
+  const command = formatCommandLine(words);
   return (
     <section aria-labelledby="result" class={isOld ? 'old' : ''}>
       <h2 id="result">The result</h2>
       <div class="row">
-        <button type="button" class="main" disabled={isOld} onClick={() => download(plan, words, options)}>
+        <button
+          type="button"
+          class="main"
+          disabled={isOld}
+          onClick={() => downloadArchive(plan, words, options)}
+        >
           Download all files
         </button>
         <span class="hint">This command writes the same files:</span>
         <code class="command">{command}</code>
         <CopyButton text={command} />
       </div>
-      <Options options={options} onOptions={onOptions} />
-      <Choice
+      <OptionsForm options={options} onOptions={onOptions} />
+      <TabSelector
         title="Show"
         names={views}
         chosen={views.indexOf(view)}
@@ -264,18 +269,18 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
   );
 }
 
-function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOptions'>) {
-  const choose = (name: keyof PageOptions, value: PageOptions[keyof PageOptions]) => {
+function OptionsForm({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOptions'>) {
+  const setOption = (name: keyof PageOptions, value: PageOptions[keyof PageOptions]) => {
     const { [name]: _, ...others } = options;
     onOptions(value === undefined || value === false ? others : { ...others, [name]: value });
   };
-  const select = (name: keyof PageOptions, label: string, usual: string, values: readonly string[]) => (
+  const renderSelect = (name: keyof PageOptions, label: string, usual: string, values: readonly string[]) => (
     <label>
       {label}{' '}
       <select
         value={options[name]?.toString() ?? ''}
         onChange={({ currentTarget: { value } }) =>
-          choose(name, (value || undefined) as PageOptions[typeof name])
+          setOption(name, (value || undefined) as PageOptions[typeof name])
         }
       >
         <option value="">{usual}</option>
@@ -289,21 +294,21 @@ function Options({ options, onOptions }: Pick<ResultViewProps, 'options' | 'onOp
     <details>
       <summary>Options</summary>
       <div class="row">
-        {select(
+        {renderSelect(
           'keepalived',
           'Keepalived',
           '2.2',
           series.flatMap((name) => releaseNamed(name) ?? []),
         )}
-        {select('quorum', 'Quorum policy', 'automatic', quorumPolicies)}
-        {select('lvs', 'Health checker for virtual servers', 'keepalived', lvsKeepers.slice(1))}
-        {select('agents', 'Resource agents', 'standard', ['fast'])}
-        {select('vmac', 'Virtual MAC address', 'drop', ['macvlan'])}
+        {renderSelect('quorum', 'Quorum policy', 'automatic', quorumPolicies)}
+        {renderSelect('lvs', 'Health checker for virtual servers', 'keepalived', lvsKeepers.slice(1))}
+        {renderSelect('agents', 'Resource agents', 'standard', ['fast'])}
+        {renderSelect('vmac', 'Virtual MAC address', 'drop', ['macvlan'])}
         <label>
           <input
             type="checkbox"
             checked={options.manageServices ?? false}
-            onChange={({ currentTarget: { checked } }) => choose('manageServices', checked)}
+            onChange={({ currentTarget: { checked } }) => setOption('manageServices', checked)}
           />
           Let Pacemaker run the checked services
         </label>

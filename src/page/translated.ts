@@ -7,7 +7,7 @@ import {
   translateGiven,
   type VerificationSubject,
 } from '../index.ts';
-import { givenBy, type PageFile, type PageOptions } from './file-set.ts';
+import { buildTranslationInput, type PageFile, type PageOptions } from './file-set.ts';
 
 type Contender = ElectionGroup['contenders'][number];
 
@@ -15,7 +15,7 @@ type Contender = ElectionGroup['contenders'][number];
  * Adds the assumed peers to the elections. Each peer gets the configuration of the first given node, with the priority
  * that matches its score in the plan.
  */
-function withAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
+function addAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   return elections.map((election) => {
     const [known] = election.contenders;
@@ -24,13 +24,13 @@ function withAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): Elec
       ...election,
       contenders: [
         ...election.contenders,
-        ...unknown.flatMap((node) => own.map((contender) => peerOf(contender, node, plan))),
+        ...unknown.flatMap((node) => own.map((contender) => createAssumedPeer(contender, node, plan))),
       ],
     };
   });
 }
 
-function peerOf(known: Contender, node: string, { instances }: Plan): Contender {
+function createAssumedPeer(known: Contender, node: string, { instances }: Plan): Contender {
   return {
     ...known,
     node,
@@ -61,16 +61,16 @@ export function translateFiles(
   options: PageOptions,
   earlierPlan?: Plan,
 ): Translated {
-  const { input: given, read, words } = givenBy(files, options);
+  const { input: given, read, words } = buildTranslationInput(files, options);
   const input = earlierPlan ? { ...given, options: { ...given.options, earlierPlan } } : given;
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
-  const subject = plan && elections && { plan, elections: withAssumedPeers(elections, plan), diagnostics };
+  const subject = plan && elections && { plan, elections: addAssumedPeers(elections, plan), diagnostics };
   return { files, translation, words, missing, ...(subject && { subject }) };
 }
 
-export function commandFor(words: readonly string[]): string {
+export function formatCommandLine(words: readonly string[]): string {
   return ['kp2pcm', '-o', 'migration', ...words].map(quoteText).join(' ');
 }
 

@@ -12,7 +12,7 @@ import {
 import { contentsOf, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
-import { choicesOf, possibleEvents, type Scenario } from './scenarios.ts';
+import { keepPossibleEvents, listSubsets, type Scenario } from './scenarios.ts';
 
 /** The nodes on which Pacemaker runs a resource group. */
 export interface Placement {
@@ -63,7 +63,7 @@ export function placementKey({ nodes, whole, lacksService }: Placement): string 
 export function placementsIn(output: string, plan: Plan): Map<string, Placement> {
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
-  const places = runningIn(output.slice(heading));
+  const places = parseStartedResources(output.slice(heading));
   const names = plan.nodes.map(({ name }) => name);
   const services = new Set(servicesOf(plan).map(({ id }) => id));
   return new Map(
@@ -84,7 +84,7 @@ export function placementsIn(output: string, plan: Plan): Map<string, Placement>
  * Parses the nodes on which each resource is started from status lines such as `vip-192.0.2.10 (ocf:heartbeat:IPaddr2):
  * Started lb1`. A blocked resource lists its nodes in brackets.
  */
-function runningIn(status: string): Map<string, string[]> {
+function parseStartedResources(status: string): Map<string, string[]> {
   const found = new Map<string, string[]>();
   for (const line of status.split('\n')) {
     const [, resource, where] =
@@ -105,7 +105,7 @@ interface ComparedGroup {
 }
 
 /** The observed state of a group after an event. */
-interface Seen {
+interface Observation {
   readonly conditions: Conditions;
   readonly placement: Placement;
   /**
@@ -128,7 +128,7 @@ interface Divergence {
 }
 
 /** The part of Keepalived's state that determines the next election. */
-type Standing = Pick<Settled, 'masters' | 'stopped'>;
+type ElectionState = Pick<Settled, 'masters' | 'stopped'>;
 
 /** Tracks one group through the events of a scenario, under both Keepalived and Pacemaker. */
 export class GroupHistory {
@@ -138,9 +138,9 @@ export class GroupHistory {
    * state.
    */
   continues = true;
-  private readonly seen: Seen[] = [];
+  private readonly seen: Observation[] = [];
   private explanation: readonly Deviation[] = [];
-  private belief: readonly Standing[] = [{ masters: [] }];
+  private belief: readonly ElectionState[] = [{ masters: [] }];
 
   constructor(group: ComparedGroup) {
     this.group = group;
@@ -152,9 +152,12 @@ export class GroupHistory {
   }
 
   /** Returns the nodes on which Keepalived could hold the VIPs under these conditions, given the steps so far. */
-  expected(conditions: Conditions): readonly (readonly string[])[] {
-    const election = explained(this.group, this.explanation);
-    return nodesIn(election, follow(this.belief, election, conditions, this.seen.at(-1)?.conditions));
+  listExpectedHolders(conditions: Conditions): readonly (readonly string[])[] {
+    const election = applyDeviations(this.group, this.explanation);
+    return listPossibleHolders(
+      election,
+      advanceElection(this.belief, election, conditions, this.seen.at(-1)?.conditions),
+    );
   }
 
   /**
@@ -165,13 +168,18 @@ export class GroupHistory {
   step(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
-    const election = explained(this.group, this.explanation);
-    const { possible, agreeing, isEarly } = this.judge(index, this.belief, election, this.explanation);
+    const election = applyDeviations(this.group, this.explanation);
+    const { possible, agreeing, isEarly } = this.compareWithKeepalived(
+      index,
+      this.belief,
+      election,
+      this.explanation,
+    );
     if (possible.length === 0) this.continues = false;
     else if (agreeing.length > 0) this.belief = agreeing;
     else {
-      const expected = nodesIn(election, possible);
-      const announcedBy = this.explain();
+      const expected = listPossibleHolders(election, possible);
+      const announcedBy = this.findExplainingDeviations();
       if (!announcedBy) this.continues = false;
       return { expected, found: (isEarly && early) || placement, isEarly, before, announcedBy };
     }
@@ -179,30 +187,31 @@ export class GroupHistory {
   }
 
   /** Computes Keepalived's possible results at one step, and which of them match Pacemaker's placement. */
-  private judge(
+  private compareWithKeepalived(
     index: number,
-    belief: readonly Standing[],
+    belief: readonly ElectionState[],
     election: ElectionGroup,
     explanation: readonly Deviation[],
   ) {
     const seen = this.seen[index];
     if (!seen) throw new RangeError('nothing was seen then');
     const { conditions, placement, start } = seen;
-    const possible = follow(belief, election, conditions, this.seen[index - 1]?.conditions);
-    const isEarly = start !== undefined && !waits(election, possible, start, explanation);
+    const possible = advanceElection(belief, election, conditions, this.seen[index - 1]?.conditions);
+    const isEarly = start !== undefined && !isEarlyPlacementAllowed(election, possible, start, explanation);
     const agreeing = possible.filter(
-      ({ masters }) => !isEarly && agrees(election, masters, placement, explanation),
+      ({ masters }) => !isEarly && matchesPlacement(election, masters, placement, explanation),
     );
     return { possible, agreeing, isEarly };
   }
 
   /** Finds the smallest set of announced deviations under which Keepalived would match every step observed so far. */
-  private explain(): readonly Deviation[] | undefined {
-    const bySize = choicesOf(this.group.deviations).sort((a, b) => a.length - b.length);
+  private findExplainingDeviations(): readonly Deviation[] | undefined {
+    const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
-      const election = explained(this.group, chosen);
-      let belief: readonly Standing[] = [{ masters: [] }];
-      for (const index of this.seen.keys()) belief = this.judge(index, belief, election, chosen).agreeing;
+      const election = applyDeviations(this.group, chosen);
+      let belief: readonly ElectionState[] = [{ masters: [] }];
+      for (const index of this.seen.keys())
+        belief = this.compareWithKeepalived(index, belief, election, chosen).agreeing;
       if (belief.length === 0) continue;
       this.belief = belief;
       this.explanation = chosen;
@@ -212,16 +221,16 @@ export class GroupHistory {
   }
 }
 
-function explained({ election }: ComparedGroup, deviations: readonly Deviation[]): ElectionGroup {
+function applyDeviations({ election }: ComparedGroup, deviations: readonly Deviation[]): ElectionGroup {
   return deviations.reduce((group, { applied }) => applied(group), election);
 }
 
-function follow(
-  belief: readonly Standing[],
+function advanceElection(
+  belief: readonly ElectionState[],
   election: ElectionGroup,
   conditions: Conditions,
   last?: Conditions,
-): readonly Standing[] {
+): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = belief.flatMap(({ masters, stopped }) =>
     settle(election, conditionsFor(election, stopped, conditions, last), masters, { started }),
@@ -229,7 +238,7 @@ function follow(
   return [...new Map(next.map((end) => [`${end.masters} ${[...(end.stopped ?? [])]}`, end])).values()];
 }
 
-function agrees(
+function matchesPlacement(
   election: ElectionGroup,
   masters: Masters,
   { nodes, whole, lacksService }: Placement,
@@ -246,18 +255,21 @@ function agrees(
  * succeeded. So the group must stay where it was, or move directly to its final node. If no node holds the group, some
  * node must take it without waiting, because a check result may never arrive.
  */
-function waits(
+function isEarlyPlacementAllowed(
   election: ElectionGroup,
-  possible: readonly Standing[],
-  { before, early }: NonNullable<Seen['start']>,
+  possible: readonly ElectionState[],
+  { before, early }: NonNullable<Observation['start']>,
   explanation: readonly Deviation[],
 ): boolean {
   if (before.length === 0 ? early.nodes.length > 0 : early.nodes.join() === before.join()) return true;
-  return possible.some(({ masters }) => agrees(election, masters, early, explanation));
+  return possible.some(({ masters }) => matchesPlacement(election, masters, early, explanation));
 }
 
 /** Returns the nodes that hold the VIPs, once for each distinct election result. */
-function nodesIn(election: ElectionGroup, possible: readonly Standing[]): (readonly string[])[] {
+function listPossibleHolders(
+  election: ElectionGroup,
+  possible: readonly ElectionState[],
+): (readonly string[])[] {
   const lists = possible.map(({ masters }) => activeNodesIn(election, masters));
   return [...new Map(lists.map((list) => [list.join(), list])).values()];
 }
@@ -329,18 +341,18 @@ export class Comparison {
     const shown: Map<string, Difference>[] = [];
     let played = 0;
     const waiting = [...scenarios].entries();
-    const work = async () => {
+    const runWorker = async () => {
       for (const [place, scenario] of waiting) {
-        shown[place] = await this.differencesIn(scenario);
+        shown[place] = await this.findDifferences(scenario);
         progress(++played);
       }
     };
-    await Promise.all(Array.from({ length: jobs }, work));
+    await Promise.all(Array.from({ length: jobs }, runWorker));
     this.scenarios += played;
     for (const [key, difference] of shown.flatMap((differences) => [...differences])) {
       const known = this.found.get(key);
       const isShorter = !known || difference.scenario.length < known.scenario.length;
-      const shortest = isShorter ? await this.shortened(key, difference) : known;
+      const shortest = isShorter ? await this.shortenScenario(key, difference) : known;
       this.found.set(key, { ...shortest, count: (known?.count ?? 0) + 1 });
     }
   }
@@ -357,13 +369,13 @@ export class Comparison {
   }
 
   /** Returns the first difference of each kind in a scenario, with the events that led to it. */
-  private async differencesIn(scenario: Scenario): Promise<Map<string, Difference>> {
+  private async findDifferences(scenario: Scenario): Promise<Map<string, Difference>> {
     const differences = new Map<string, Difference>();
     const histories = this.groups.map((group) => new GroupHistory(group));
     const compare = (state: PacemakerState, events: Scenario) => {
       for (const history of histories.filter(({ continues }) => continues)) {
         const divergence = this.step(history, state);
-        if (divergence) note(differences, history.group, divergence, events);
+        if (divergence) recordDifference(differences, history.group, divergence, events);
       }
     };
     let state = await this.scheduler.start();
@@ -397,12 +409,12 @@ export class Comparison {
     this.scenarios++;
     for (const history of histories) {
       const placement = state.placements.get(history.group.id);
-      const expected = history.expected(state.conditions);
+      const expected = history.listExpectedHolders(state.conditions);
       if (!placement) continue;
       const found = { ...placement, nodes: holdersOf(placement, state.conditions) };
       if (expected.some((holders) => holders.join() === found.nodes.join())) continue;
       const divergence = { expected, found, isEarly: false, announcedBy: [] };
-      note(this.found, history.group, { ...divergence, before: history.before }, scenario, true);
+      recordDifference(this.found, history.group, { ...divergence, before: history.before }, scenario, true);
     }
   }
 
@@ -417,11 +429,11 @@ export class Comparison {
   }
 
   /** Shortens a scenario by removing one event at a time, as long as the difference still occurs. */
-  private async shortened(key: string, difference: Difference): Promise<Difference> {
+  private async shortenScenario(key: string, difference: Difference): Promise<Difference> {
     let shortest = difference;
     for (let index = 0; index < shortest.scenario.length; ) {
-      const fewer = possibleEvents(shortest.scenario.filter((_, place) => place !== index));
-      const shown = (await this.differencesIn(fewer)).get(key);
+      const fewer = keepPossibleEvents(shortest.scenario.filter((_, place) => place !== index));
+      const shown = (await this.findDifferences(fewer)).get(key);
       if (shown && shown.scenario.length < shortest.scenario.length) {
         shortest = shown;
         index = 0;
@@ -431,7 +443,7 @@ export class Comparison {
   }
 }
 
-function note(
+function recordDifference(
   differences: Map<string, Difference>,
   { id, election }: ComparedGroup,
   divergence: Divergence,

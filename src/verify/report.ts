@@ -56,7 +56,7 @@ export function reportOf(
   { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
 ): VerificationReport {
   const seen = differences.map(reportDifference);
-  const reported = [...seen, ...notSimulated(diagnostics, seen)].sort(
+  const reported = [...seen, ...listUnsimulatedDifferences(diagnostics, seen)].sort(
     (a, b) => Number(a.announced) - Number(b.announced),
   );
   const agrees = reported.every(({ announced }) => announced);
@@ -83,7 +83,7 @@ function reportDifference(difference: Difference): ReportedDifference {
     group,
     announced: announcedBy !== undefined,
     codes: isMinority ? ['quorum policy'] : [...new Set((announcedBy ?? []).map(({ code }) => code))],
-    sentence: differenceInWords(difference),
+    sentence: describeDifference(difference),
     events: scenario.map(eventInWords),
     keepalived: expected,
     pacemaker: found.nodes,
@@ -97,7 +97,7 @@ function reportDifference(difference: Difference): ReportedDifference {
  * Lists announced differences that no scenario can trigger: scripts that release the VIPs by stopping Keepalived, and
  * groups that follow a promoted resource.
  */
-function notSimulated(
+function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
   seen: readonly ReportedDifference[],
 ): ReportedDifference[] {
@@ -112,7 +112,7 @@ function notSimulated(
 }
 
 /** Describes a scenario, for example `lb1 fails, then chk_web fails on lb2`. */
-export function scenarioInWords(scenario: Scenario): string {
+export function describeScenario(scenario: Scenario): string {
   return scenario.map(eventInWords).join(', then ');
 }
 
@@ -131,9 +131,9 @@ export function eventInWords(event: ClusterEvent): string {
 }
 
 /** Describes a difference, for example `Keepalived keeps the VIPs on lb2, Pacemaker moves the VIPs to lb1`. */
-function differenceInWords(difference: Difference): string {
+function describeDifference(difference: Difference): string {
   const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
-  const event = scenario.length === 0 ? 'At the start' : `After ${scenarioInWords(scenario)}`;
+  const event = scenario.length === 0 ? 'At the start' : `After ${describeScenario(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => movedInWords(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
@@ -171,20 +171,20 @@ function renderText(report: VerificationReport): string {
       : 'Keepalived and Pacemaker run the VIPs on the same nodes';
   const verdict = agrees
     ? agreement
-    : `${inNumbers(unannounced.length, 'difference')} that no message announces`;
+    : `${formatCount(unannounced.length, 'difference')} that no message announces`;
   const lines = [
-    `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared: ${verdict} (Pacemaker ${tools.Pacemaker})`,
+    `${formatCount(scenarios, 'scenario')}, ${formatCount(compared, 'state')} compared: ${verdict} (Pacemaker ${tools.Pacemaker})`,
     pairsLeftOut > 0 &&
-      `not simulated: ${inNumbers(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
+      `not simulated: ${formatCount(pairsLeftOut, 'sequence')} of two events; --scenarios ${scenarios + pairsLeftOut} simulates all`,
     leftOut.length > 0 &&
       `not compared, because their VIPs are in other resource groups: ${leftOut.join(', ')}`,
     report.notCompared &&
       `not compared: configuration that Keepalived skips today, and adverts that do not arrive (${report.notCompared.join(', ')}): see the warnings of kp2pcm check`,
     neverStarted &&
       `no node can hold the VIPs of ${neverStarted.join(', ')}, even if nothing has failed: see the warnings of kp2pcm check`,
-    ...unannounced.map(inLines),
-    announced.length > 0 && `\nannounced by the translation: ${inNumbers(announced.length, 'difference')}`,
-    ...announced.map(inLines),
+    ...unannounced.map(renderDifference),
+    announced.length > 0 && `\nannounced by the translation: ${formatCount(announced.length, 'difference')}`,
+    ...announced.map(renderDifference),
   ];
   return `${lines.filter((line) => line !== false && line !== undefined).join('\n')}\n`;
 }
@@ -192,7 +192,14 @@ function renderText(report: VerificationReport): string {
 /** The maximum number of source lines listed for one difference. */
 const mostLines = 12;
 
-function inLines({ sentence, announced, codes, lines, fates, scenarios }: ReportedDifference): string {
+function renderDifference({
+  sentence,
+  announced,
+  codes,
+  lines,
+  fates,
+  scenarios,
+}: ReportedDifference): string {
   const title = announced ? `announced (${codes.join(', ')})` : 'UNANNOUNCED';
   const places = lines.slice(0, mostLines).map(lineOf);
   const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
@@ -200,14 +207,14 @@ function inLines({ sentence, announced, codes, lines, fates, scenarios }: Report
   const said = [
     scenarios === 0
       ? 'not simulated'
-      : `seen in ${inNumbers(scenarios, 'scenario')}; the shortest one is shown`,
+      : `seen in ${formatCount(scenarios, 'scenario')}; the shortest one is shown`,
     ...(places.length > 0 ? [where] : []),
     ...fates.slice(0, 3).map(({ path, fate, reason }) => `${fate}: ${path}: ${reason}`),
   ];
   return `\n${[`${title}: ${sentence}`, ...said].join('\n   ')}`;
 }
 
-function inNumbers(count: number, what: string): string {
+function formatCount(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`;
 }
 
@@ -217,17 +224,17 @@ function inNumbers(count: number, what: string): string {
  */
 function renderJunit({ differences, scenarios, compared, tools }: VerificationReport): string {
   const failures = differences.filter(({ announced }) => !announced).length;
-  const summary = `${inNumbers(scenarios, 'scenario')}, ${inNumbers(compared, 'state')} compared, Pacemaker ${tools.Pacemaker}`;
-  const testCase = (name: string, body: string) =>
-    `    <testcase classname="kp2pcm verify" name="${escaped(name)}">${body}</testcase>`;
+  const summary = `${formatCount(scenarios, 'scenario')}, ${formatCount(compared, 'state')} compared, Pacemaker ${tools.Pacemaker}`;
+  const renderTestCase = (name: string, body: string) =>
+    `    <testcase classname="kp2pcm verify" name="${escapeXmlText(name)}">${body}</testcase>`;
   const cases = differences.map(({ sentence, announced, codes, lines }) => {
     const places = lines.map(lineOf).join(' ');
     const body = announced
-      ? `<system-out>announced by ${escaped(codes.join(', '))}</system-out>`
-      : `<failure message="${escaped(sentence)}">${escaped(places)}</failure>`;
-    return testCase(sentence, body);
+      ? `<system-out>announced by ${escapeXmlText(codes.join(', '))}</system-out>`
+      : `<failure message="${escapeXmlText(sentence)}">${escapeXmlText(places)}</failure>`;
+    return renderTestCase(sentence, body);
   });
-  const shown = failures === 0 ? [testCase(summary, ''), ...cases] : cases;
+  const shown = failures === 0 ? [renderTestCase(summary, ''), ...cases] : cases;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites tests="${shown.length}" failures="${failures}">`,
@@ -240,6 +247,6 @@ function renderJunit({ differences, scenarios, compared, tools }: VerificationRe
 }
 
 /** Escapes a text for an XML attribute or element. Control characters, which XML forbids, become U+FFFD. */
-function escaped(text: string): string {
+function escapeXmlText(text: string): string {
   return quoteXml([...text].map((sign) => (isXmlText(sign) ? sign : '\ufffd')).join('')).slice(1, -1);
 }

@@ -38,16 +38,16 @@ export interface ScenarioWishes {
  */
 export function chooseScenarios(groups: readonly ElectionGroup[], wishes: ScenarioWishes) {
   const { count, most = Number.POSITIVE_INFINITY, seed } = wishes;
-  const random = randomNumbers(seed);
-  const all = withoutRepeats([...changesOf(groups), ...changesOfUntrackedLinks(groups)]);
-  const changes = wishes.changes === undefined ? all : shuffled(all, random).slice(0, wishes.changes);
-  const alone = singles(changes);
-  const two = pairs(changes);
+  const random = createRandomGenerator(seed);
+  const all = removeDuplicates([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
+  const changes = wishes.changes === undefined ? all : shuffleList(all, random).slice(0, wishes.changes);
+  const alone = listSingleFailureScenarios(changes);
+  const two = listDoubleFailureScenarios(changes);
   const room = Math.max(0, most - alone.length);
-  const chosen = two.length > room ? shuffled(two, random).slice(0, room) : two;
-  const more = subsets(changes, count / 4).slice(0, room - chosen.length);
+  const chosen = two.length > room ? shuffleList(two, random).slice(0, room) : two;
+  const more = listMultipleFailureScenarios(changes, count / 4).slice(0, room - chosen.length);
   const scenarios = [...alone, ...chosen, ...more];
-  while (scenarios.length < count) scenarios.push(randomScenario(changes, random));
+  while (scenarios.length < count) scenarios.push(createRandomScenario(changes, random));
   return { scenarios, pairsLeftOut: two.length - chosen.length };
 }
 
@@ -61,30 +61,30 @@ export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   const failures = contenders.flatMap((contender) =>
     contender.members
       .flatMap((member) => countedObjects(contender, member))
-      .flatMap((object) => changesOfObject(contender.node, object)),
+      .flatMap((object) => listObjectFailures(contender.node, object)),
   );
-  return withoutRepeats([...deaths, ...failures]);
+  return removeDuplicates([...deaths, ...failures]);
 }
 
 /**
  * Lists failures of links that Keepalived does not track, so that `verify` detects a plan that wrongly reacts to them.
  */
-function changesOfUntrackedLinks(groups: readonly ElectionGroup[]): Change[] {
+function listUntrackedLinkFailures(groups: readonly ElectionGroup[]): Change[] {
   return groups
     .flatMap((group) => group.contenders)
     .flatMap(({ node, members }) =>
       members
         .flatMap(({ untrackedLinks = [] }) => untrackedLinks)
-        .flatMap((name) => changesOfObject(node, { kind: 'interface', name, weight: 0 })),
+        .flatMap((name) => listObjectFailures(node, { kind: 'interface', name, weight: 0 })),
     );
 }
 
 /** Removes duplicate failures, which occur when several instances track the same object. */
-function withoutRepeats(changes: readonly Change[]): Change[] {
+function removeDuplicates(changes: readonly Change[]): Change[] {
   return [...new Map(changes.map((change) => [JSON.stringify(change), change])).values()];
 }
 
-function changesOfObject(
+function listObjectFailures(
   node: string,
   { kind, name, weight, isNeverUp }: Pick<TrackedObject, 'kind' | 'name' | 'weight' | 'isNeverUp'>,
 ): Change[] {
@@ -100,14 +100,14 @@ function changesOfObject(
   }));
 }
 
-function singles(changes: readonly Change[]): Scenario[] {
+function listSingleFailureScenarios(changes: readonly Change[]): Scenario[] {
   return changes.flatMap(({ breaks, heals }) => {
     const leaves: Scenario[] = breaks.kind === 'dies' ? [[{ kind: 'leaves', node: breaks.node }, heals]] : [];
     return [[breaks, heals], ...leaves];
   });
 }
 
-function pairs(changes: readonly Change[]): Scenario[] {
+function listDoubleFailureScenarios(changes: readonly Change[]): Scenario[] {
   return changes.flatMap((first) =>
     changes.flatMap((second) => {
       if (first === second) return [];
@@ -121,27 +121,27 @@ function pairs(changes: readonly Change[]): Scenario[] {
 }
 
 /** Returns a scenario for every set of three or more failures, or no scenarios if there are too many sets. */
-function subsets(changes: readonly Change[], most: number): Scenario[] {
+function listMultipleFailureScenarios(changes: readonly Change[], most: number): Scenario[] {
   if (2 ** changes.length > most) return [];
-  return choicesOf(changes)
+  return listSubsets(changes)
     .filter((chosen) => chosen.length > 2)
     .map((chosen) => [...chosen.map(({ breaks }) => breaks), ...chosen.map(({ heals }) => heals)])
     .filter(isPossible);
 }
 
 /** Returns all subsets of a list, including the empty one. */
-export function choicesOf<T>(list: readonly T[]): T[][] {
+export function listSubsets<T>(list: readonly T[]): T[][] {
   return Array.from({ length: 2 ** list.length }, (_, choice) =>
     list.filter((_item, index) => (choice >> index) & 1),
   );
 }
 
 function isPossible(scenario: Scenario): boolean {
-  return possibleEvents(scenario).length === scenario.length;
+  return keepPossibleEvents(scenario).length === scenario.length;
 }
 
 /** Removes impossible events from a scenario, such as the recovery of a node that has not failed. */
-export function possibleEvents(scenario: Scenario): Scenario {
+export function keepPossibleEvents(scenario: Scenario): Scenario {
   let conditions: Conditions = usualConditions;
   return scenario.filter((event) => {
     const possible = happens(conditions, event);
@@ -151,7 +151,7 @@ export function possibleEvents(scenario: Scenario): Scenario {
 }
 
 /** Creates a random scenario of 4 to 12 possible events. About half of the events are recoveries. */
-function randomScenario(changes: readonly Change[], random: () => number): Scenario {
+function createRandomScenario(changes: readonly Change[], random: () => number): Scenario {
   const events: ClusterEvent[] = [];
   let conditions: Conditions = usualConditions;
   const length = 4 + Math.floor(random() * 9);
@@ -166,7 +166,7 @@ function randomScenario(changes: readonly Change[], random: () => number): Scena
   return events;
 }
 
-function shuffled<T>(list: readonly T[], random: () => number): T[] {
+function shuffleList<T>(list: readonly T[], random: () => number): T[] {
   return list
     .map((item) => ({ item, place: random() }))
     .sort((a, b) => a.place - b.place)
@@ -174,7 +174,7 @@ function shuffled<T>(list: readonly T[], random: () => number): T[] {
 }
 
 /** Returns a Mulberry32 random number generator, which gives the same sequence on every platform. */
-function randomNumbers(seed: number): () => number {
+function createRandomGenerator(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -5,7 +5,7 @@ export type Attributes = Readonly<Record<string, string>>;
 
 /** Returns a CIB in which all nodes are online with the given attributes, and no resource is running yet. */
 export function withNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
-  const nodes = [...attributes].map(([node, own]) => nodeState(node, own)).join('');
+  const nodes = [...attributes].map(([node, own]) => renderNodeState(node, own)).join('');
   const names = [...attributes.keys()].map((node) => `<node id=${quoteXml(node)} uname=${quoteXml(node)}/>`);
   return cib
     .replace(/ have-quorum="[^"]*"/, '')
@@ -22,32 +22,32 @@ export function withNodes(cib: string, attributes: ReadonlyMap<string, Attribute
 export function withReturned(cib: string, node: string, attributes: Attributes): string {
   return cib
     .replace(/<lrm_rsc_op [^>]*operation="migrate_(?:to|from)"[^>]*\/>/g, '')
-    .replace(nodeStatePattern(node), () => nodeState(node, attributes));
+    .replace(createNodeStatePattern(node), () => renderNodeState(node, attributes));
 }
 
 /** Returns a CIB in which the attributes of a node have new values. */
 export function withAttributes(cib: string, node: string, attributes: Attributes): string {
-  return cib.replace(nodeStatePattern(node), (state) =>
+  return cib.replace(createNodeStatePattern(node), (state) =>
     state
       .replace(/\s*<transient_attributes[\s\S]*?<\/transient_attributes>/, '')
-      .replace('</node_state>', () => `${transient(node, attributes)}</node_state>`),
+      .replace('</node_state>', () => `${renderTransientAttributes(node, attributes)}</node_state>`),
   );
 }
 
-function nodeStatePattern(node: string): RegExp {
+function createNodeStatePattern(node: string): RegExp {
   const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   // The match must be lazy. Otherwise it would run past the end of an empty element and include the next node.
   return new RegExp(`<node_state [^>]*uname=${name}[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
 }
 
-function nodeState(node: string, attributes: Attributes): string {
+function renderNodeState(node: string, attributes: Attributes): string {
   const id = quoteXml(node);
   const state = 'in_ccm="true" crmd="online" join="member" expected="member"';
   const lrm = `<lrm id=${id}><lrm_resources/></lrm>`;
-  return `<node_state id=${id} uname=${id} ${state}>${lrm}${transient(node, attributes)}</node_state>`;
+  return `<node_state id=${id} uname=${id} ${state}>${lrm}${renderTransientAttributes(node, attributes)}</node_state>`;
 }
 
-function transient(node: string, attributes: Attributes): string {
+function renderTransientAttributes(node: string, attributes: Attributes): string {
   const id = `status-${node}`;
   const pairs = Object.entries(attributes).map(
     ([name, value]) =>

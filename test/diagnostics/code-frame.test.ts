@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeFrame, displayWidth } from '../../src/diagnostics/render-human.ts';
+import { displayWidth, renderCodeFrame } from '../../src/diagnostics/render-human.ts';
 
 const at = (line: number, column: number, endColumn: number, endLine = line) => ({
   file: 'a.conf',
@@ -11,7 +11,7 @@ const at = (line: number, column: number, endColumn: number, endLine = line) => 
 
 /** The text above the tildes, found by columns of the terminal. */
 function underlined(lines: readonly string[], span: ReturnType<typeof at>): string {
-  const frame = codeFrame(lines, span);
+  const frame = renderCodeFrame(lines, span);
   const source = frame.at(-2)?.text ?? '';
   const underline = frame.at(-1)?.text ?? '';
   const start = underline.indexOf('~');
@@ -27,7 +27,7 @@ function underlined(lines: readonly string[], span: ReturnType<typeof at>): stri
 
 test('the underline stands below the place, with the two lines above it', () => {
   const lines = ['vrrp_script chk {', '    script "/bin/x"', '    weight -20', '}'];
-  expect(codeFrame(lines, at(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`)).toEqual([
+  expect(renderCodeFrame(lines, at(3, 5, 15)).map(({ gutter, text }) => `${gutter}|${text}`)).toEqual([
     '1|vrrp_script chk {',
     '2|    script "/bin/x"',
     '3|    weight -20',
@@ -48,7 +48,7 @@ test.each([
 
 test('a place in a very long line is shown with a part of the line', () => {
   const line = `${'x'.repeat(5000)} priority ${'y'.repeat(5000)}`;
-  const frame = codeFrame([line], at(1, 5002, 5010));
+  const frame = renderCodeFrame([line], at(1, 5002, 5010));
   expect(underlined([line], at(1, 5002, 5010))).toBe('priority');
   for (const { text } of frame) expect(displayWidth(text)).toBeLessThan(110);
 });
@@ -58,7 +58,7 @@ test('a place of several lines is underlined to the end of its first', () => {
 });
 
 test('a place at the very end of a line still gets a mark', () => {
-  const frame = codeFrame(['abc'], at(1, 4, 4));
+  const frame = renderCodeFrame(['abc'], at(1, 4, 4));
   expect(frame.at(-1)?.text).toBe('   ~');
 });
 
@@ -67,9 +67,9 @@ test('a place without a length marks the word that starts there', () => {
 });
 
 test('a line that the source does not have gives no frame', () => {
-  expect(codeFrame(['one'], at(2, 1, 2))).toEqual([]);
+  expect(renderCodeFrame(['one'], at(2, 1, 2))).toEqual([]);
 });
 
 test('a carriage return at the end of a line is not shown', () => {
-  expect(codeFrame(['priority 100\r'], at(1, 1, 9))[0]?.text).toBe('priority 100');
+  expect(renderCodeFrame(['priority 100\r'], at(1, 1, 9))[0]?.text).toBe('priority 100');
 });

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { decodeText, simulate } from '../../src/index.ts';
-import { type PageFile, withFiles } from '../../src/page/file-set.ts';
-import { commandFor, translateFiles } from '../../src/page/translated.ts';
+import { addFiles, type PageFile } from '../../src/page/file-set.ts';
+import { formatCommandLine, translateFiles } from '../../src/page/translated.ts';
 import { runCase, translatedCases } from '../fixtures.ts';
 
 /** Those that a command line without options translates. */
@@ -23,7 +23,7 @@ function droppedFrom(folder: string): PageFile[] {
 
 describe('the page makes of the files what the command makes of them', () => {
   it.each(plain.map((fixture) => [fixture.name, fixture] as const))('%s', async (_, fixture) => {
-    const files = withFiles([], droppedFrom(fixture.folder));
+    const files = addFiles([], droppedFrom(fixture.folder));
     const { translation } = translateFiles(files, {});
     const { stdout } = await runCase(fixture, '--emit', 'plan');
     expect(translation.plan).toEqual(JSON.parse(stdout));
@@ -49,22 +49,22 @@ it('takes copies of the nodes’ directories, with their names and includes', ()
       `priority ${index + 10}\nvirtual_ipaddress {\n 192.0.2.1\n}\n`,
     ),
   ]);
-  const translated = translateFiles(withFiles([], files), { quorum: 'stop' });
+  const translated = translateFiles(addFiles([], files), { quorum: 'stop' });
   expect(
     translated.translation.plan?.instances[0]?.nodes.map(({ node, priority }) => [node, priority]),
   ).toEqual([
     ['lb1', 10],
     ['lb2', 11],
   ]);
-  expect(commandFor(translated.words)).toBe(
+  expect(formatCommandLine(translated.words)).toBe(
     'kp2pcm -o migration --quorum=stop lb1=lb1/etc/keepalived/keepalived.conf lb2=lb2/etc/keepalived/keepalived.conf',
   );
 });
 
 it('keeps apart the files of two nodes that have one name', () => {
   const text = instance.replace(/.*include.*/, '  virtual_ipaddress {\n    192.0.2.1\n  }');
-  const first = withFiles([], [fileOf('keepalived.conf', text)]);
-  const both = withFiles(first, [fileOf('keepalived.conf', text)]);
+  const first = addFiles([], [fileOf('keepalived.conf', text)]);
+  const both = addFiles(first, [fileOf('keepalived.conf', text)]);
   expect(translateFiles(both, {}).translation.plan?.nodes.map(({ name }) => name)).toEqual([
     'node1',
     'node2',

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/index.ts';
 import { example } from '../../src/page/example.ts';
-import { type Course, migrationOf } from '../../src/page/migration-view.tsx';
+import { buildTimelines, type Timeline } from '../../src/page/migration-view.tsx';
 import { translateFiles } from '../../src/page/translated.ts';
 
 /** What a reader sees below each moment. */
-function upAt({ moments, lanes }: Course) {
+function upAt({ moments, lanes }: Timeline) {
   return moments.map((moment, index) => [
     moment,
     ...lanes
@@ -19,7 +19,7 @@ it('shows what is up at each moment of the migration and of the way back', () =>
   const [start] = subject ? simulate(subject, []) : [];
   if (!subject || !start) throw new Error('the example has no cluster');
   const addresses = 'lb1: 192.0.2.10 and 10.20.0.10';
-  expect(migrationOf(subject.plan, start).map(upAt)).toEqual([
+  expect(buildTimelines(subject.plan, start).map(upAt)).toEqual([
     [
       ['Before', addresses, 'Keepalived on lb1 and lb2'],
       ['Prepared', addresses, 'Keepalived on lb1 and lb2', 'Pacemaker in maintenance mode'],

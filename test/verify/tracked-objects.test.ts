@@ -9,7 +9,7 @@ import {
 } from '../../src/keepalived/election.ts';
 import type { Constraint } from '../../src/plan/plan.ts';
 import type { VerificationSubject } from '../../src/verify/compare.ts';
-import { scenarioInWords } from '../../src/verify/report.ts';
+import { describeScenario } from '../../src/verify/report.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
@@ -90,7 +90,7 @@ describe('the scenarios', () => {
   const { elections = [] } = pairThat(Object.values(entries).slice(0, 3).join('\n    '));
 
   it('hold events of files, processes and BFD sessions, in words', () => {
-    const told = chooseScenarios(elections, { count: 0, seed: 1 }).scenarios.map(scenarioInWords);
+    const told = chooseScenarios(elections, { count: 0, seed: 1 }).scenarios.map(describeScenario);
     expect(told).toEqual(
       expect.arrayContaining([
         'file drain on n1 contains 20, then file drain on n1 contains 0',
