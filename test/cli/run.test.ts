@@ -216,7 +216,7 @@ describe('--strict', () => {
     const { exitCode, stdout, stderr } = await kp2pcm(['--strict', 'lb1.conf', 'lb2.conf']);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^#!/);
-    expect(stderr).toMatch(/warning\[KP411\]: not exact: \d+ approximate/);
+    expect(stderr).toMatch(/warning\[KP411\]: the translation is not exact: \d+ approximate/);
   });
 
   test('without it the same is exit code 0', async () => {

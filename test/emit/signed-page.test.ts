@@ -20,7 +20,7 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
   expect(textOf(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
   expect(emitScripts(plan, ['migrate.sh'])[0]?.text).toContain(`are up elsewhere in about ${time}\n`);
   expect(summaryOf(before, plan, comparePlans(before, plan)).join(' ')).toContain(
-    `are up elsewhere in about ${time}; it was`,
+    `are up on another node after about ${time} instead of`,
   );
 });
 
