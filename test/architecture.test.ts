@@ -83,17 +83,27 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   shell: [],
   keepalived: ['grammar', 'shell'],
   cluster: ['keepalived', 'grammar', 'src/node-name.ts'],
-  'earlier-releases': [],
+  'earlier-releases': ['grammar'],
   companion: ['earlier-releases', 'grammar'],
-  plan: ['companion', 'grammar'],
+  plan: ['earlier-releases', 'companion', 'grammar'],
   // Its rule for checks puts the text of the agent into the plan.
   mapping: ['plan', 'cluster', 'companion', 'keepalived', 'grammar', 'shell', 'templates'],
   // The catalogue holds the findings of every stage.
-  diagnostics: ['shell', 'verify', 'mapping', 'cluster', 'companion', 'keepalived', 'grammar'],
+  diagnostics: [
+    'earlier-releases',
+    'shell',
+    'verify',
+    'mapping',
+    'cluster',
+    'companion',
+    'keepalived',
+    'grammar',
+  ],
   // The election against a plan; who runs Pacemaker's scheduler is a matter of the command line.
   verify: ['shell', 'plan', 'keepalived', 'grammar', 'src/quote-xml.ts'],
   // The report asks the model of Pacemaker's scores where a group runs.
   emit: [
+    'earlier-releases',
     'verify',
     'plan',
     'mapping',
@@ -107,7 +117,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
     'src/version.ts',
   ],
   // What fails over where is a matter of the model of Pacemaker's scores.
-  diff: ['emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
+  diff: ['earlier-releases', 'emit', 'verify', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
   // Which of many hosts form a cluster, and the table about them.
   survey: [
     'diff',
@@ -167,6 +177,7 @@ const mayUse: Readonly<Record<string, readonly string[]>> = {
   // It uses the library as everybody does.
   page: ['src/index.ts'],
   cli: [
+    'earlier-releases',
     'survey',
     'emit',
     'diff',

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
+import { isOutputDirectoryWithoutChecksums } from '../earlier-releases/directories-without-checksums.ts';
 import { checksumsName } from '../emit/scripts.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -20,9 +21,9 @@ import { hasOwnPlan } from './write-bundle.ts';
  * @param excluded a directory that is not searched
  */
 export function findOutputDirectories(top: string, excluded?: string): string[] {
-  // 0.1.0 wrote no checksums. Its directories are found too, so that they are reported and not silently left out.
+  const hasFile = (name: string): boolean => existsSync(join(top, name));
   const isOutput =
-    existsSync(join(top, checksumsName)) || (existsSync(join(top, 'migrate.sh')) && hasOwnPlan(top));
+    hasFile(checksumsName) || isOutputDirectoryWithoutChecksums(hasFile, () => hasOwnPlan(top));
   const below = listSubdirectories(top)
     .map((name) => join(top, name))
     .filter((path) => path !== excluded);

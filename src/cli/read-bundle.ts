@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { Compared } from '../diff/compare-bundles.ts';
 import type { ComparedArtefact } from '../diff/compare-plans.ts';
+import { addMissingLists } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
 import { readBuild } from './bundle-origin.ts';
@@ -55,9 +56,6 @@ export function readBundle(directory: string): Bundle {
   return { artefacts, ...(plan && parsePlan(plan.text)) };
 }
 
-/** Lists that older bundles of this format do not have. */
-const laterLists = { secrets: [], colocations: [], orders: [], fencingLevels: [], alerts: [] };
-
 /** Checks only that a plan has the lists that a comparison reads; the format's number defines their content. */
 function parsePlan(text: string): Pick<Bundle, 'plan' | 'planProblem'> {
   const plan = ifReadable((): Plan | null => JSON.parse(text));
@@ -67,6 +65,6 @@ function parsePlan(text: string): Pick<Bundle, 'plan' | 'planProblem'> {
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);
   const hasLists = names.split(' ').every((name) => isList(plan[name as keyof Plan]));
   return hasLists && typeof plan.cluster?.origins?.token?.why === 'string'
-    ? { plan: { ...laterLists, ...plan } }
+    ? { plan: addMissingLists(plan) }
     : { planProblem: 'parts of it are missing' };
 }

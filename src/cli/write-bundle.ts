@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { mayBeEditedWithoutChecksum } from '../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isOwnGitAttributes } from '../emit/git-attributes.ts';
 import { checksumOf, checksumsFile, checksumsName } from '../emit/scripts.ts';
 import { planFormat } from '../plan/plan.ts';
@@ -228,8 +229,7 @@ function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedF
     const text = textOf(join(directory, name));
     const checksum = checksums.get(name);
     if (text === next || checksumOf(text) === checksum) return [];
-    // Without checksums every file may have been edited, except plan.json, which is not written manually.
-    if (checksum === undefined) return name === 'plan.json' ? [] : [{ name, text }];
+    if (checksum === undefined) return mayBeEditedWithoutChecksum(name) ? [{ name, text }] : [];
     return [{ name, text, checksum }];
   });
 }

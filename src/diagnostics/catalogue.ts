@@ -2,6 +2,7 @@ import { parserFindings, readerFindings } from '../../grammar/reader/findings.ts
 import { compareText, type Finding, findings } from '../../grammar/source/diagnostic.ts';
 import { clusterFindings } from '../cluster/findings.ts';
 import { companionFindings } from '../companion/findings.ts';
+import { retiredFindings } from '../earlier-releases/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
@@ -69,6 +70,7 @@ const stages = [
   storageFindings,
   verifyFindings,
   useFindings,
+  retiredFindings,
 ];
 
 /** Every message that kp2pcm can report, sorted by code. */

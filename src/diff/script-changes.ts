@@ -1,3 +1,4 @@
+import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
 import { type BuildIdentity, describeBuild } from '../emit/build-identity.ts';
 import { listOf } from '../emit/report-instances.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
@@ -60,22 +61,12 @@ function describeOtherBuild(
     );
     return [`Another version of kp2pcm wrote the new files: ${fresh} instead of ${old}.`];
   }
-  // Several builds call themselves 0.2.0 and record no checksum. One build always writes the same code for the same parts.
-  const hasOtherParts = scripts.some((script) => {
-    const [old, fresh] = [script.before, script.after].map(readPartHeader);
-    return old !== undefined && old.parts === fresh?.parts && old.checksum !== fresh.checksum;
-  });
-  return current && current.scriptCode === undefined && hasOtherParts
+  if (!current || current.scriptCode !== undefined) return [];
+  return scripts.some((script) => areFromDifferentBuilds(script.before, script.after))
     ? [
         `Another version of kp2pcm wrote the new files, although both have the version number ${current.version}.`,
       ]
     : [];
-}
-
-/** Reads the comment in which a script of 0.2.0 lists its fixed parts and their checksum. */
-function readPartHeader(script: string): { readonly checksum: string; readonly parts: string } | undefined {
-  const [, checksum, parts] = /^# Below this line.* (\w{64}):\n([\s\S]*?)^# ---/m.exec(script) ?? [];
-  return checksum === undefined || parts === undefined ? undefined : { checksum, parts };
 }
 
 function pairChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPair[] {

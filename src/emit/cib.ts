@@ -1,3 +1,4 @@
+import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { ableToMigrate, contentsOf, primitivesIn } from '../plan/contents.ts';
 import type {
   Alert,
@@ -76,7 +77,7 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
     { name: 'monitor', options: { interval: '10s', timeout } },
     { name: 'start', options: { interval: '0s', timeout } },
     { name: 'stop', options: { interval: '0s', timeout: '20s' } },
-    ...(ableToMigrate.test(agent) ? ['migrate_to', 'migrate_from'] : []).map((name) => ({
+    ...(ableToMigrate.test(toCurrentAgentName(agent)) ? ['migrate_to', 'migrate_from'] : []).map((name) => ({
       name,
       options: { interval: '0s', timeout: '20s' },
     })),

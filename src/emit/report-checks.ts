@@ -1,4 +1,5 @@
 import { entryIn, groupedBy } from '../../grammar/source/grouped.ts';
+import { wasReportedByWatcher } from '../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
@@ -50,9 +51,9 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const monitor = operations.find(({ name }) => name === 'monitor');
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  // The watcher process reports a link change immediately. In plans of earlier releases, it also watched files and
-  // processes.
-  if (agent.startsWith('ocf:kp2pcm:track') && command === undefined && monitor?.options['interval'] === '30s')
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasReportedByWatcher(agent);
+  // The watcher process reports each change immediately, so the monitor operation runs only every 30 s.
+  if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;
   return `every ${every ?? '?'}${formatThreshold('fall', fall)}${formatThreshold('rise', rise)}`;

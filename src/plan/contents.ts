@@ -1,5 +1,7 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { Parameter } from '../companion/parameters.ts';
+import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
+import { profileOfEarlierPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, Plan, PlanBody, PlanSecret, Primitive } from './plan.ts';
 
 const known = new WeakMap<PlanBody, ReturnType<typeof findContents>>();
@@ -13,7 +15,7 @@ export function contentsOf(plan: PlanBody): ReturnType<typeof findContents> {
 
 /** Returns the agent profile of a plan. A plan written before 0.3.0 has no profile and counts as `fast`. */
 export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
-  return agents === 'standard' ? 'standard' : 'fast';
+  return agents === 'standard' || agents === 'fast' ? agents : profileOfEarlierPlans;
 }
 
 /** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */
@@ -122,8 +124,6 @@ export const listAgent = 'ocf:kp2pcm:addresses';
 
 const forms: Readonly<Record<string, AddressForm>> = {
   [migratingAgent]: 'migrating',
-  // The name of that agent in earlier plans.
-  'ocf:kp2pcm:IPaddr2': 'migrating',
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
@@ -132,16 +132,14 @@ const forms: Readonly<Record<string, AddressForm>> = {
 };
 
 /** Matches the kp2pcm agents that support the actions migrate_to and migrate_from. */
-export const ableToMigrate = /^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses|vmac|ip-route|route|rule)$/;
+export const ableToMigrate = /^ocf:kp2pcm:(?:vip|address|addresses|vmac|ip-route|rule)$/;
 
 /** Maps each resource group to its address form. A group is omitted if its agents do not reveal the form. */
 export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;
   if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));
   const byId = new Map(
-    resources.flatMap((resource) =>
-      resource.kind === 'primitive' && forms[resource.agent] ? [[resource.id, forms[resource.agent]]] : [],
-    ),
+    contentsOf(plan).primitives.map(({ id, agent }) => [id, forms[toCurrentAgentName(agent)]]),
   );
   return new Map(
     resources.flatMap((resource) => {

@@ -6,9 +6,6 @@ export const verifyFindings = findings({
     kp2pcm verify checks the cluster configuration with crm_verify, and simulates failures with crm_simulate. It needs neither a running cluster nor root. To install both programs on Debian and Ubuntu, run apt-get install pacemaker-cli-utils. On Fedora and RHEL, run dnf install pacemaker-cli.`,
   toolFailed: `KP423 error: a program that verify runs has failed
     Either crm_verify rejected the cluster configuration, or crm_simulate failed. --emit cib prints that configuration. A resource agent or systemd unit that is not installed on this machine is not the cause, because verify does not need them.`,
-  // This message is no longer reported. It stays so that `explain` can describe it to readers of old logs.
-  agentMissing: `KP336 note: a resource agent is not installed on this machine
-    Only earlier versions of kp2pcm report this, because their verify command ran pcs. The nodes need the resource agent or systemd unit before the migration. migrate.sh checks this on each node.`,
   peersNotKnown: `KP424 error: verify needs the configurations of all nodes
     verify needs the priorities of all nodes to predict which node Keepalived elects. Give the files of all nodes: kp2pcm verify lb1=lb1.conf lb2=lb2.conf`,
 });

@@ -1,0 +1,20 @@
+// kp2pcm 0.1.0 wrote no kp2pcm.sha256 into its output directories.
+
+/**
+ * True if a directory without kp2pcm.sha256 is an output directory of 0.1.0. Commands that search a tree report such a
+ * directory instead of silently skipping it.
+ *
+ * @param hasFile tests whether the directory contains a file of the given name
+ * @param hasOwnPlan tests whether the directory contains a plan.json that kp2pcm wrote
+ */
+export function isOutputDirectoryWithoutChecksums(
+  hasFile: (name: string) => boolean,
+  hasOwnPlan: () => boolean,
+): boolean {
+  return hasFile('migrate.sh') && hasOwnPlan();
+}
+
+/** True if a generated file without a checksum must be treated as edited. Only plan.json is never edited by hand. */
+export function mayBeEditedWithoutChecksum(name: string): boolean {
+  return name !== 'plan.json';
+}

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { addMissingLists } from '../../src/earlier-releases/stored-plans.ts';
+import { addressFormsOf, emitTarget, type Plan, profileOf } from '../../src/index.ts';
+import { planNodes } from '../memory-tree.ts';
+import { vrrpPair } from '../vrrp-instance.ts';
+
+const { plan } = planNodes(vrrpPair(), { agents: 'fast' });
+
+/** The same plan as an earlier build stored it: without a profile, and with the old name of the VIP agent. */
+const earlierPlan: Plan = JSON.parse(
+  JSON.stringify({ ...plan, agents: undefined }).replaceAll('ocf:kp2pcm:vip', 'ocf:kp2pcm:IPaddr2'),
+);
+
+it('a plan without a profile counts as fast', () => {
+  expect(profileOf(earlierPlan)).toBe('fast');
+});
+
+it('VIPs with the old agent name keep their address form and their migration operations', () => {
+  expect([...addressFormsOf(earlierPlan)]).toEqual([['VI_1', 'migrating']]);
+  expect(emitTarget(earlierPlan, 'cib.xml').value).toMatch(
+    /provider="kp2pcm" type="IPaddr2"[\s\S]*name="migrate_to"/,
+  );
+});
+
+it('missing lists become empty, and existing lists are kept', () => {
+  expect(addMissingLists({ orders: ['kept'] })).toEqual({
+    secrets: [],
+    colocations: [],
+    orders: ['kept'],
+    fencingLevels: [],
+    alerts: [],
+  });
+});
