@@ -3,7 +3,8 @@ import { addressChanges } from './address-changes.ts';
 import { changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
 import { describeFaultChanges } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
-import { describeCodeChanges, type WrittenFiles } from './script-changes.ts';
+import { adoptLaterWording, describeRewordedSteps } from './rewording.ts';
+import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
 import { lossesOf, summaryOf } from './summary.ts';
 
 /** One side, ready to be compared. */
@@ -14,9 +15,15 @@ export interface Compared extends WrittenFiles {
 /** Everything that differs between two plans and their generated files. */
 export function compareBundles(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
-  const meaning = before.plan && after.plan && compareMeaning(before.plan, after.plan);
+  const mayBeReworded = !isSameBuild(before.build, after.build);
+  const earlier =
+    before.plan && after.plan && mayBeReworded ? adoptLaterWording(before.plan, after.plan) : before.plan;
+  const meaning = earlier && after.plan && compareMeaning(earlier, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
-  const code = artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : [];
+  const code = [
+    ...(artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : []),
+    ...(before.plan && earlier ? describeRewordedSteps(before.plan, earlier) : []),
+  ];
   const plan = after.plan ?? before.plan;
   return {
     ...(plan && { cluster: identifyCluster(plan) }),

@@ -85,6 +85,6 @@ function extractFixedPart(script: string): string {
 }
 
 /** Removes empty lines and lines that are only a comment. The line `#!` is code. */
-function removeComments(script: string): string {
+export function removeComments(script: string): string {
   return script.replace(/^[ \t]*(?:#(?!!).*)?\n/gm, '');
 }
