@@ -17,7 +17,10 @@ import { type CommandResult, type Session, wrongUse } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 import { alteredFiles } from './write-bundle.ts';
 
-/** Options that say what to do with a translation, not how to translate: a bundle does not remember them. */
+/**
+ * Options that control what happens to the result, and not the translation itself. An output directory does not record
+ * them.
+ */
 export const passing: ReadonlySet<string> = new Set<keyof Options>([
   'output',
   'overwrite',
@@ -30,7 +33,10 @@ export const passing: ReadonlySet<string> = new Set<keyof Options>([
   'color',
 ]);
 
-/** The arguments with which the same bundle can be written again; none where the files came through a pipe. */
+/**
+ * Returns the arguments with which the same output directory can be written again, or undefined if a file came through
+ * a pipe.
+ */
 export function givenArguments({ words, options, io }: Session): string[] | undefined {
   const isPassing = words.map(splitWord).some(({ file }) => file === '-' || shellPipe.test(file));
   return isPassing ? undefined : argumentsOf(words, options, io.cwd);
@@ -47,7 +53,10 @@ export function argumentsOf(words: readonly string[], options: Options, cwd: str
   return [...flags, ...(files.some((file) => file.startsWith('-')) ? ['--'] : []), ...files];
 }
 
-/** A repository lies elsewhere on another machine. */
+/**
+ * Makes a path relative to the working directory, because the repository may have a different location on another
+ * machine.
+ */
 function fromHere(file: string, cwd: string): string {
   return isAbsolute(file) ? relative(cwd, file).split(sep).join('/') : file;
 }
@@ -56,14 +65,17 @@ export function readChecksumsText(directory: string): string {
   return ifReadable(() => savedText(join(directory, checksumsName))) ?? '';
 }
 
-/** What the first line of a bundle's kp2pcm.sha256 says; nothing if it has none, as up to 0.1.0. */
+/**
+ * Parses the version and the recorded arguments from the first line of kp2pcm.sha256. Both are undefined for a
+ * directory of kp2pcm 0.1.0.
+ */
 function originOf(directory: string) {
   const [, writtenBy, given] =
     /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(readChecksumsText(directory)) ?? [];
   return { writtenBy, given };
 }
 
-/** Returns the kp2pcm that wrote an output directory, or undefined if the directory does not say. */
+/** Returns the build of kp2pcm that wrote an output directory, or undefined if the directory does not record it. */
 export function readBuild(directory: string): BuildIdentity | undefined {
   const { writtenBy: version } = originOf(directory);
   const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
@@ -88,7 +100,9 @@ export function readRememberedArguments(directory: string, shown: string): Retur
     : found;
 }
 
-/** `--check` without files: the session with the files and options that the bundle was written with. */
+/**
+ * For `--check` without files: returns the session with the files and options that the output directory has recorded.
+ */
 export function remembered(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
   const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
@@ -104,12 +118,12 @@ export function remembered(session: Session, directory: string): Session | Comma
   return { ...session, words: found.words, options: { ...found.options, ...session.options } };
 }
 
-/** Checked like a command line, since anybody may have written it. */
+/** Parses recorded arguments. They are validated like a command line, because anybody may have edited them. */
 function readArguments(text: string): Pick<Session, 'words' | 'options'> | { readonly problem: string } {
   const words = ifReadable((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
-  // A remembered word is never a command, even if a later release has a command of that name.
+  // A recorded argument is always a file name, even if a later release has added a command of that name.
   const parsed = parseArguments(words, () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
@@ -119,7 +133,10 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
   return other === undefined ? invocation : { problem: `'--${other}' is not allowed in that line` };
 }
 
-/** Says which options the directory was written with before, if the cluster is another one without them. */
+/**
+ * Warns about each option that the output directory was last written with and that is missing now, if its absence
+ * changes the plan.
+ */
 export async function missedOptions(plan: Plan, directory: string, session: TranslationRequest) {
   const found = readArguments(originOf(directory).given ?? '');
   if ('problem' in found) return [];
@@ -140,7 +157,10 @@ export async function missedOptions(plan: Plan, directory: string, session: Tran
   return said;
 }
 
-/** Why a bundle differs from what would be written now, as far as its checksums, its first lines and its plan tell. */
+/**
+ * Explains why an output directory is out of date: a file was edited, the configuration changed, or another version of
+ * kp2pcm wrote it.
+ */
 export function reasonsOfDifference(
   directory: string,
   output: string,
@@ -160,7 +180,7 @@ export function reasonsOfDifference(
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) say(changed);
     return said;
   }
-  // Another build may make another plan of the same configuration, so a different plan proves nothing here.
+  // Another build may translate the same configuration into a different plan, so the plans cannot be compared directly.
   const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
   if (hasChanged) say(changed);
   const describe = (one: BuildIdentity): string =>

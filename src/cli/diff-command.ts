@@ -13,7 +13,7 @@ import { loadBundle } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session, wrongUse } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 
-/** `kp2pcm diff OLD NEW`. */
+/** Runs `kp2pcm diff OLD NEW`. */
 export async function runDiff(session: Session): Promise<CommandResult> {
   const { io, options } = session;
   const { cwd } = io;
@@ -22,7 +22,8 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const given = [before, after].map((side) => givenName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !given.includes(undefined) && given[0] !== given[1]) return differentNodes(old, next);
-  // A single file is for the same node on both sides, whatever its directory is called: old/ and new/.
+  // If each side is a single file, both files belong to the same node, even if their directories are called old/ and
+  // new/.
   const [onlyName = assumedNodeName] = [
     ...given,
     ...[after, before].map(({ files: [file, ...more] }) =>
@@ -39,7 +40,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   return compare(first, second, session);
 }
 
-/** The name that the command line gives to the node of an only file. */
+/** Returns the node name that the command line gives explicitly, if the side consists of a single file. */
 function givenName({ files }: DiffSide, { io, options }: Session): string | undefined {
   const [node, ...more] = resolveInputs({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
   return node?.named && more.length === 0 ? node.name : undefined;
@@ -73,13 +74,16 @@ export function compare(
 /** One side of a comparison. */
 interface DiffSide {
   readonly word: string;
-  /** What to translate; nothing for a bundle. */
+  /** The files to translate. Empty for an output directory. */
   readonly files: readonly string[];
-  /** Why it is neither. */
+  /** The reason why the argument cannot be compared, if there is one. */
   readonly problem?: string;
 }
 
-/** What an argument of `diff` names: a bundle, a directory of configurations, a list NODE=FILE,NODE=FILE, or a file. */
+/**
+ * Interprets an argument of `diff` as an output directory, a directory of configurations, a list NODE=FILE,NODE=FILE,
+ * or a file.
+ */
 function diffSide(word: string, cwd: string): DiffSide {
   const path = resolve(cwd, word);
   const status = word === '-' ? undefined : statusOf(path);
@@ -87,7 +91,7 @@ function diffSide(word: string, cwd: string): DiffSide {
   const names = namesIn(path);
   if (!names) return { word, files: [], problem: 'cannot be read' };
   if (names.includes('plan.json')) return { word, files: [] };
-  // /etc/keepalived itself: its other files are included ones.
+  // The directory is a copy of /etc/keepalived, so its other files are includes and not further nodes.
   if (configurationIn(path) !== undefined) return { word, files: [path] };
   const directories = names.filter((name) => configurationIn(join(path, name)) !== undefined);
   const isConfiguration = (name: string) =>
@@ -100,8 +104,9 @@ function diffSide(word: string, cwd: string): DiffSide {
 }
 
 /**
- * New names for the old side's files: those of the same nodes' files on the new side, where includes stay reachable. Else every
- * line with a place in the source would differ: `diff old.conf new.conf` compares what is in the files, not what they are called.
+ * Maps each file of the old side to the name of the same node's file on the new side, if both are in the same
+ * directory.
+ * Without this, `diff old.conf new.conf` would report every generated line that mentions a file name.
  */
 function aliasesOf(before: readonly NodeInput[], after: readonly NodeInput[]): Map<string, string> {
   const aliases = new Map<string, string>();
@@ -109,7 +114,7 @@ function aliasesOf(before: readonly NodeInput[], after: readonly NodeInput[]): M
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Two files must not become one.
+  // Use no aliases at all if two files would get the same name.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -127,7 +132,7 @@ async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Co
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // Again under its own name, so that the messages point at the file that has the errors.
+  // Translate again without aliases, so that the error messages name the real file.
   const { aliases, ...own } = request;
   if (aliases) return loadSide(side, own);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

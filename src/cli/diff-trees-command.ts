@@ -19,7 +19,10 @@ import { loadBundle, withEarlierPlan } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
-/** `kp2pcm diff --recursive OLD NEW`: compares the output directories of two trees, such as two commits of a repository. */
+/**
+ * Runs `kp2pcm diff --recursive OLD NEW`, which compares the output directories in two trees, such as two commits of a
+ * repository.
+ */
 export async function runTreeDiff(session: Session): Promise<CommandResult> {
   const { words, io, options, colours } = session;
   const refusal = requireDirectories(words, io.cwd);
@@ -40,7 +43,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
     const state = after && (await regenerateInMemory(directory, after, enter(newTop)));
-    // Files that were edited in the old tree are not the business of this change.
+    // Edits in the old tree are not reported, because they are not part of this change.
     const comparison = compareDirectory({
       directory,
       before: before && { ...before, edited: [] },
@@ -62,7 +65,10 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
   };
 }
 
-/** Translates the configuration of a directory as `kp2pcm regenerate` would, in case its author has forgotten to. */
+/**
+ * Translates the configuration of an output directory as `kp2pcm regenerate` would, to detect that the directory is out
+ * of date.
+ */
 async function regenerateInMemory(
   directory: string,
   stored: Compared,

@@ -16,21 +16,21 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
 import { ifReadable } from './if-readable.ts';
 
-/** Where a path leads. */
+/** The result of resolving the symbolic links in a path. */
 interface Followed {
   readonly path: string;
-  /** What a link on the way says, if that is no part of what was copied: a file of this machine, or none. */
+  /** The target of a symbolic link in the path, if that target lies outside the copied files or does not exist. */
   readonly link?: string;
 }
 
-/** As many as Linux follows. */
+/** The maximum number of symbolic links in one path, as in Linux. */
 const mostLinks = 40;
 
 /**
- * Follows the symbolic links of copied files. `rsync -a` and `tar` keep absolute ones, which mean a file of the node.
- *
- * @param copied the directories that the given files lie in
- * @param trees the directories among them that are /etc/keepalived on their nodes
+ * Returns a function that resolves symbolic links in files that were copied from a node. `rsync -a` and `tar` keep
+ * absolute links, whose targets are paths on the node and not on this machine.
+ * @param copied the directories that contain the given files
+ * @param trees the directories that are copies of a node's /etc/keepalived
  */
 export function linkFollower(
   copied: readonly string[],
@@ -46,7 +46,7 @@ export function linkFollower(
       if (!node && !isCopied(path)) return { path };
       const parent = follow(dirname(path));
       const here = join(parent.path, basename(path));
-      // Fails if it is not a link.
+      // readlinkSync throws if the path is not a symbolic link.
       const target = links < mostLinks ? ifReadable(() => readlinkSync(here)) : undefined;
       if (target === undefined) return { ...parent, path: here };
       links++;
@@ -59,7 +59,7 @@ export function linkFollower(
       const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
       const own = inTree === undefined ? undefined : follow(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;
-      // A link that was made here, among the copies.
+      // The link was created on this machine, and points to another copied file.
       if (isCopied(target) && !copied.some((directory) => isBelow('/etc/keepalived', directory)))
         return follow(target);
       return { path: own?.path ?? target, link: target };
@@ -68,7 +68,7 @@ export function linkFollower(
   };
 }
 
-/** The top directory of a node's copied tree. */
+/** Returns the directory that corresponds to `/` in the copy of a node's files. */
 export function topOf(configuration: string): string {
   const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
   return configuration.slice(0, configuration.length - end.length) || '/';
@@ -79,26 +79,32 @@ function isBelow(path: string, directory: string): boolean {
   return way !== '' && !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
-/** No keepalived.conf comes near this; what is larger is a mistake and is not even read. */
+/**
+ * The maximum size of an input file. No real keepalived.conf comes close to it, so a larger file is rejected without
+ * being read.
+ */
 export const maxFileBytes = 32 * 1024 * 1024;
 
-/** A file that the user named: where it lies and what to do if it is no file, or what standard input held. */
+/**
+ * A file that the user named. It is either a path, with advice in case the path cannot be read, or content that came
+ * through a pipe.
+ */
 export type GivenFile =
   | { readonly path: string; readonly remedy?: string | undefined }
   | { readonly content: FileContent };
 
 interface DiskFileTreeOptions {
-  /** Absolute path of the directory that relative paths of the tree start from. */
+  /** The absolute path of the directory against which relative paths in the tree are resolved. */
   readonly root: string;
-  /** Directories that lie elsewhere, by their names in the tree. */
+  /** The absolute paths of directories outside the root, by their names in the tree. */
   readonly directories?: ReadonlyMap<string, string>;
-  /** Directories that are /etc/keepalived on their nodes. */
+  /** The directories that are copies of a node's /etc/keepalived. */
   readonly trees?: readonly string[];
   /** The files that the user named, by their path in the tree. */
   readonly given: ReadonlyMap<string, GivenFile>;
 }
 
-/** The file tree of a real disk. Each file is read once, so that all nodes see the same text. */
+/** Returns a file tree that reads from the disk. Each file is read only once, so that all nodes see the same text. */
 export function diskFileTree(options: DiskFileTreeOptions): FileTree {
   const { root, directories = new Map<string, string>(), trees = [], given } = options;
   const follow = linkFollower(directories.size > 0 ? [...directories.values()] : [root], trees);
@@ -133,7 +139,7 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
           } catch (error) {
             const reason = unreadableBecause(error, path);
             if (link === undefined && reason.kind !== 'forbidden') return [];
-            // A match that cannot be read, or else it would look as if nothing were in the directory.
+            // Return the unreadable directory as a match. Otherwise it would appear to be empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
             closed.push(directory);
             return [];
@@ -141,7 +147,7 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
         },
         exists(path) {
           const { path: place, link } = locate(path);
-          // A link that leads nowhere in a copy leads to a file on the node.
+          // A dangling link in a copy counts as existing, because its target may exist on the node.
           return link !== undefined || existsSync(place);
         },
         isDirectory: (path) => statusOf(locate(path).path)?.isDirectory() ?? false,
@@ -152,9 +158,10 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
 }
 
 /**
- * The content of a file, or why it has none. Looks before it reads: a huge file is refused in no time. A named file may be a pipe (`<(ssh lb1 cat …)`); an included one
- * is a regular file, as Keepalived wants it: reading from anything else might never end. Keepalived refuses executable ones
- * too, but the mode of a copy says nothing of the file on the node.
+ * Returns the content of a file, or the reason why it cannot be read.
+ * A file that the user named may be a pipe, such as `<(ssh lb1 cat …)`. An included file must be a regular file, as in
+ * Keepalived, because reading anything else might never end. Keepalived also rejects executable files, but that is not
+ * checked here, because a copy may have a different mode than the original.
  */
 export function readDisk(path: string, role: 'named' | 'included'): FileContent {
   try {
@@ -185,7 +192,7 @@ function readFile(path: string): FileContent {
   }
 }
 
-/** Reads standard input, but no more of it than a file may have. */
+/** Reads standard input, up to the maximum size of an input file. */
 export async function readStandardInput(stdin: AsyncIterable<Uint8Array>): Promise<FileContent> {
   const chunks: Uint8Array[] = [];
   let length = 0;
@@ -205,12 +212,15 @@ function unreadableBecause(error: unknown, path: string): FileContent {
   return { kind: 'forbidden', ...(stats && { mode: (stats.mode & 0o777).toString(8).padStart(3, '0') }) };
 }
 
-/** What lies at a path, links followed; nothing if it is not there or cannot be looked at. */
+/**
+ * Returns the file status of a path, following symbolic links. Returns undefined if the path is missing or not
+ * accessible.
+ */
 export function statusOf(path: string): Stats | undefined {
   return ifReadable(() => statSync(path));
 }
 
-/** What lies in a directory, sorted; nothing if it is none or may not be read. */
+/** Returns the sorted names of the entries in a directory, or undefined if the directory cannot be read. */
 export function namesIn(directory: string): string[] | undefined {
   return ifReadable(() => readdirSync(directory).sort(compareText));
 }
@@ -224,7 +234,7 @@ export function listSubdirectories(directory: string): string[] {
     .sort(compareText);
 }
 
-/** The text of a file that kp2pcm wrote, however an editor or git has saved it. */
+/** Reads a file that kp2pcm wrote, undoing any change of encoding or line endings by an editor or Git. */
 export function savedText(path: string): string {
   const bytes = readFileSync(path);
   const content = decodeText(bytes);
@@ -232,7 +242,7 @@ export function savedText(path: string): string {
   return text.replaceAll('\r\n', '\n');
 }
 
-/** What an editor or git has made of a file that kp2pcm wrote, if that is plain to see. */
+/** Describes obvious damage to a generated file, such as UTF-16 encoding or merge conflict markers. */
 export function damageOf(text: string): string | undefined {
   if (text.includes('\0')) return 'it was saved as UTF-16: save it as UTF-8';
   if (/^(?:<{7}|>{7}) /m.test(text))

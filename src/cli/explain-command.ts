@@ -12,7 +12,9 @@ import { type CommandResult, printed, type Session, wrongUse } from './session.t
 
 const columns = 92;
 
-/** `kp2pcm explain CODE` or `KEYWORD`: the explanation of a message, or the reference of a keyword; without one, all codes. */
+/**
+ * Runs `kp2pcm explain`, which explains a message code or a keyword. Without an argument, it lists all message codes.
+ */
 export function runExplain({ words: [word] }: Session): CommandResult {
   if (word === undefined)
     return printed(
@@ -29,7 +31,7 @@ function explainCode(word: string): CommandResult {
     const text = explanation.split('\n').flatMap((line) => wrapText(line, columns));
     return printed(`${severity}[${code}]: ${title}\n\n${text.join('\n')}\n`);
   }
-  // The first code of which only one character differs.
+  // Suggest the first code that differs in exactly one character.
   const near = catalogue.find(
     ({ code }) =>
       code.length === wanted.length &&

@@ -29,7 +29,7 @@ function findHostsIn(directory: string, cwd: string): HostFile[] {
   // The other files in the tree of a host are included files, not further hosts.
   if (statusOf(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
-  // A symbolic link is followed only if it leads directly to a host, so that the search cannot run in a circle.
+  // A symbolic link is followed only if it leads directly to a host, so that the search cannot loop.
   const searched = new Set(listSubdirectories(absolute));
   const subdirectories = (namesIn(absolute) ?? []).filter(
     (name) =>
@@ -44,7 +44,10 @@ function findHostsIn(directory: string, cwd: string): HostFile[] {
   ];
 }
 
-/** Returns the files *.conf, and other files with a vrrp_instance unless they are copies such as lb1.conf.bak. */
+/**
+ * Returns all *.conf files of a directory, and any other file that contains a vrrp_instance. Backup copies such as
+ * lb1.conf.bak are skipped.
+ */
 function findHostFiles(directory: string): string[] {
   const files = (namesIn(directory) ?? []).filter(
     (name) =>

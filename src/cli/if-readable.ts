@@ -1,4 +1,4 @@
-/** What a look at the disk gives; nothing where it is refused, or finds nothing. */
+/** Runs a function that reads or parses a file. Returns its result, or undefined if it throws. */
 export function ifReadable<T>(look: () => T): T | undefined {
   try {
     return look();

@@ -12,41 +12,43 @@ import type { NodeInput } from '../translation.ts';
 import { linkFollower, namesIn, statusOf, topOf } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
 
-/** Name of standard input in messages and generated files, and its path in the file tree. */
+/** The name under which standard input appears in messages, in generated files and in the file tree. */
 const standardInputName = '<stdin>';
 
 /** The files that the arguments `FILE`, `NAME=FILE` and `-` name. */
 interface Inputs {
   readonly nodes: readonly NodeInput[];
-  /** Absolute path of the common directory of all files. */
+  /** The absolute path of the common directory of all files. */
   readonly root: string;
-  /** Directories that have only `/` in common, by their names in the tree. */
+  /** The absolute paths of the files' directories by their short names. Used only if the common directory is `/`. */
   readonly directories: ReadonlyMap<string, string>;
-  /** Absolute path of each given file by its path in the tree; standard input has none. */
+  /** The absolute path of each given file, by its path in the file tree. It is undefined for standard input. */
   readonly files: ReadonlyMap<string, string | undefined>;
 }
 
 export interface InputRequest {
   readonly words: readonly string[];
   readonly cwd: string;
-  /** The names that one file is read for. */
+  /** The names from --nodes, for which one shared file is read. */
   readonly nodes?: readonly string[] | undefined;
-  /** Default name of the node if there is only one file; the name of the file if not given. */
+  /** The node name to use if there is only one file. By default, it is derived from the file name. */
   readonly onlyName?: string | undefined;
 }
 
 interface Given {
   readonly word: string;
   readonly name: string | undefined;
-  /** What to open; undefined for standard input. */
+  /** The absolute path to open, or undefined for standard input. */
   readonly path?: string;
-  /** Absolute path that says something about the file: a pipe of the shell has none. */
+  /** The absolute path from which names can be derived. Absent for a shell pipe, whose path has no meaning. */
   readonly place?: string;
-  /** The argument names the directory of the file. */
+  /** True if the argument names the directory that contains the file. */
   readonly isDirectory?: boolean;
 }
 
-/** The path of `<(ssh lb1 cat …)`: its number has no meaning and may change. */
+/**
+ * Matches the path of a shell pipe such as `<(ssh lb1 cat …)`. The number in such a path may change from run to run.
+ */
 export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/\d+)$/;
 
 /** Finds the nodes, their names and the common directory of the files, without reading a file. */
@@ -64,7 +66,7 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
     nodesOf(file, inTree(file), file === lone, request),
   );
   const diagnostics = [
-    // An unset variable of a shell leaves this behind.
+    // An empty argument, or NAME= without a file, usually comes from an unset shell variable.
     ...words
       .filter((word) => word === '' || word.endsWith('='))
       .map((word) =>
@@ -90,7 +92,9 @@ function toldName({ name, place = '' }: Given): string | undefined {
   return name ?? nodeNameOfFile(place) ?? nodeNameOfDirectory(place);
 }
 
-/** The parts of `NAME=FILE` or `FILE`. `./a=b.conf` is a path: a node's name holds no slash. */
+/**
+ * Splits an argument of the form `NAME=FILE` or `FILE`. A node name cannot contain a slash, so `./a=b.conf` is a path.
+ */
 export function splitWord(word: string): { readonly name: string | undefined; readonly file: string } {
   const [, name, file = ''] = /^(?:([^=/]+)=)?(.*)$/s.exec(word) ?? [];
   return { name, file };
@@ -105,7 +109,7 @@ function givenBy(word: string, cwd: string): Given {
   return { word, name, path, place: path, isDirectory: inDirectory !== undefined };
 }
 
-/** The main file in the copy of a node's tree, of its /etc/keepalived, or of that in a directory. */
+/** Finds keepalived.conf in a directory, or in its subdirectory etc/keepalived or keepalived. */
 export function configurationIn(directory: string): string | undefined {
   const candidates = ['etc/keepalived', '', 'keepalived'].map((path) =>
     join(directory, path, 'keepalived.conf'),
@@ -117,15 +121,19 @@ export function configurationIn(directory: string): string | undefined {
 }
 
 /**
- * Whether the directory of a file is a copy of its node's /etc/keepalived. A keepalived.conf in its own directory is treated
- * as such only if there are files of other nodes: a single one may be anywhere on its node.
+ * Decides where a file's absolute includes are looked up: in the copy of its node's /etc/keepalived, or on this
+ * machine.
+ * A lone keepalived.conf is not assumed to be in such a copy, because kp2pcm may be running on the node itself.
  */
 function absoluteIncludes({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
   return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
 
-/** Files are shown relative to their common directory, so that no output depends on the working directory. */
+/**
+ * Returns the deepest directory that contains all the files. File names are shown relative to it, so that no output
+ * depends on the working directory.
+ */
 function commonDirectory(paths: readonly string[]): string {
   const [first = [], ...others] = paths.map((path) => posix.dirname(path).split('/'));
   const differs = first.findIndex((directory, index) =>
@@ -135,10 +143,7 @@ function commonDirectory(paths: readonly string[]): string {
   return shared.join('/') || '/';
 }
 
-/**
- * Names for directories in different places of the disk: the shortest unique endings, so that no output contains their full
- * paths.
- */
+/** Names each directory by the shortest unique ending of its path, so that no output contains a full path. */
 function nameDirectories(directories: readonly string[]): Map<string, string> {
   const distinct = [...new Set(directories)];
   const ending = (directory: string, length: number) => directory.split('/').slice(-length).join('/');
@@ -167,7 +172,7 @@ function treePath(
   return path === undefined ? standardInputName : `<${name ?? 'pipe'}>`;
 }
 
-/** The nodes that a file is read for: several only if it is the only one. */
+/** Returns the nodes for which a file is read. A file can serve several nodes only if it is the only file. */
 function nodesOf(
   file: Given,
   path: string,
@@ -178,19 +183,18 @@ function nodesOf(
   const names = isOnly ? nodes : [toldName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
   const told = onlyName ?? (file.isDirectory ? toldName(file) : nodeNameOfFile(file.place ?? ''));
-  // A file may have any name; only a name given for a node is refused.
+  // If the file name is not a valid node name, use the default name. Only an explicit node name can be an error.
   const name = told !== undefined && isNodeName(told) ? told : assumedNodeName;
   return [{ ...input, name, named: false }];
 }
 
-/** Searched in the common directory of all configurations. */
+/** The name of the settings file that kp2pcm searches for in the common directory of the configurations. */
 export const companionName = 'kp2pcm.yaml';
 
 /**
- * Reads kp2pcm.yaml of a run, if it has one. YAML's parser is loaded only then.
- *
+ * Reads kp2pcm.yaml, if there is one. The YAML parser is loaded only in that case.
  * @param root the common directory of all configurations
- * @returns its absolute path, the name that generated files print, and the result of reading it
+ * @returns the file's absolute path, its name in generated files, and the result of parsing it
  */
 export async function readCompanionFile(
   { options: { companion: wish }, io, readOnce }: Session,
@@ -222,8 +226,8 @@ export async function readCompanionFile(
 }
 
 /**
- * Files that are probably meant as kp2pcm.yaml and are not read: in the directory of one configuration, in the tree of a
- * node or in the working directory, or with a name such as `kp2pcm.yml`, `kp2pcm.yaml.txt`.
+ * Warns about files that are probably meant as kp2pcm.yaml but are not read, because they are in the wrong directory or
+ * have a name such as `kp2pcm.yml`.
  */
 export function companionsNotRead(
   configurations: readonly string[],
@@ -238,7 +242,7 @@ export function companionsNotRead(
   );
   return directories.flatMap((directory) => {
     const names = namesIn(directory) ?? [];
-    // Next to the file itself the others are copies of it.
+    // If the directory has a kp2pcm.yaml, files with similar names are probably copies of it and are ignored.
     const isNamed = names.includes(companionName);
     const meant = isNamed
       ? [companionName].filter(() => directory !== root)
@@ -258,11 +262,11 @@ export function companionsNotRead(
 
 function isNearlyCompanion(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // A digit tells names apart and is no mistake, but here it is one.
+  // similarWord treats names with different digits as unrelated, so the digits are removed before the comparison.
   return similarWord(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
-/** Without its directory: generated files do not contain the place where they were made. */
+/** Returns the name of a file for generated output, which must not contain absolute paths of this machine. */
 function nameOf(path: string, root: string): string {
   const way = posix.relative(root, path.split(sep).join('/'));
   return way.startsWith('../') || root === '/' ? posix.basename(path) : way;

@@ -1,7 +1,7 @@
-// The command as it is published: a few lines that load the program with its compiled code.
+// This is the entry point of the published command. It loads the bundled program together with V8's code cache.
 import { version } from '../version.ts';
 import { loadProgram } from './load-program.ts';
 
-// Asked by other programs, which wait for it.
+// --version is answered without loading the program, because other tools call it and wait for the result.
 if (process.argv.length === 3 && process.argv[2] === '--version') process.stdout.write(`${version}\n`);
 else loadProgram(__dirname).program.start();

@@ -5,26 +5,24 @@ import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { ifReadable } from './if-readable.ts';
 
-/** What src/cli/program.ts exports. */
+/** The exports of src/cli/program.ts. */
 type Program = typeof import('./program.ts');
 
 const programName = 'program.cjs';
 export const codeCacheName = 'program.cache';
 
 /**
- * Runs the program that lies in a directory, with V8's compiled code from next to it. The build has wrapped it into a function
- * of `require`, `module` and `exports`.
- *
- * Without that code more than a third of a short run is compilation (measured on Node 20: 30 of 85 ms). V8 takes it only
- * if it was made by its own version; otherwise, or when it is missing, the program is compiled as usual.
- *
- * @returns the program, and its script for the build, which asks it for the compiled code
+ * Loads the bundled program from a directory, using V8's code cache if it is there. The build has wrapped the program
+ * in a function of `require`, `module` and `exports`.
+ * Without the cache, compilation takes over a third of a short run (30 of 85 ms on Node 20). V8 ignores a cache from
+ * another V8 version, and then compiles as usual.
+ * @returns the program, and the script object from which the build creates the cache
  */
 export function loadProgram(directory: string): { readonly program: Program; readonly script: Script } {
-  // V8 would begin to mark garbage shortly before the end of a usual run, which costs a twentieth of it.
+  // V8 would start incremental garbage collection shortly before a typical run ends, which costs 5% of the run time.
   setFlagsFromString('--no-incremental-marking');
   const filename = join(directory, programName);
-  // The bundle is pure ASCII, which Latin-1 reads fastest.
+  // The bundled program is pure ASCII, and Latin-1 is the fastest way to decode it.
   const source = readFileSync(filename, 'latin1');
   const cachedData = ifReadable(() => readFileSync(join(directory, codeCacheName)));
   const script = new Script(source, { filename, ...(cachedData && { cachedData }) });

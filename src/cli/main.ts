@@ -1,4 +1,4 @@
-// The command from its sources: npm run dev.
+// This entry point runs kp2pcm from its sources (npm run dev).
 import { start } from './start.ts';
 
 start();

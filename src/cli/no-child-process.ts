@@ -1,2 +1,3 @@
-// Stands in for node:child_process in the bundle, for commander: only verify starts other programs, and loads them itself.
+// The build substitutes this empty module for the import of node:child_process in Commander. Only `verify` starts other
+// programs, and it loads the real module itself.
 export {};

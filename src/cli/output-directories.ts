@@ -30,7 +30,7 @@ export function findOutputDirectories(top: string, excluded?: string): string[] 
   return [...(isOutput ? [top] : []), ...below.flatMap((path) => findOutputDirectories(path, excluded))];
 }
 
-/** Refuses the first argument that is not a directory. */
+/** Returns a usage error for the first argument that is not a directory, or undefined if all are directories. */
 export function requireDirectories(words: readonly string[], cwd: string): CommandResult | undefined {
   const wrong = words.find((word) => word === '' || !statusOf(resolve(cwd, word))?.isDirectory());
   return wrong === undefined
@@ -45,14 +45,14 @@ export function reportNoOutputDirectory(words: readonly string[]): CommandResult
   });
 }
 
-/** Returns a path as it is shown to the user. */
+/** Returns a relative path with forward slashes, for use in messages. */
 export function showPath(from: string, path: string): string {
   return relative(from, path).split(sep).join('/') || '.';
 }
 
 /**
- * Returns the session of the command that wrote an output directory: its files, its options and its working directory.
- * The directory does not record the working directory, so it is the one in which all remembered files exist.
+ * Reconstructs the session of the command that wrote an output directory: its files, options and working directory.
+ * The working directory is not recorded, so this function searches for the one in which all recorded files exist.
  */
 export async function restoreSession(directory: string, session: Session): Promise<Session | CommandResult> {
   const shown = showPath(session.io.cwd, directory);
@@ -91,7 +91,10 @@ function listParents(directory: string): string[] {
   return isTop ? [directory] : [directory, ...listParents(dirname(directory))];
 }
 
-/** Several clusters may use the same file names. Keeps the sessions whose files have a VIP of the stored plan. */
+/**
+ * Keeps the sessions whose files contain a VIP of the stored plan. This tells apart clusters that use the same file
+ * names.
+ */
 async function keepSameCluster(candidates: readonly Session[], directory: string): Promise<Session[]> {
   const listVips = (plan: Plan): string[] => contentsOf(plan).addresses.map(({ address }) => address);
   const kept: Session[] = [];
@@ -99,7 +102,7 @@ async function keepSameCluster(candidates: readonly Session[], directory: string
     const request = withEarlierPlan(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // Files with errors may be the right ones.
+    // A candidate whose files have errors cannot be ruled out, so it is kept.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
       kept.push(candidate);
   }
@@ -107,10 +110,9 @@ async function keepSameCluster(candidates: readonly Session[], directory: string
 }
 
 /**
- * Prepares the messages about one output directory for a list with those of others: file names become paths from the
- * user's working directory, and a message without a place begins with the directory.
- *
- * @param restored the session in which the messages arose
+ * Adapts the messages about one output directory for a combined list. File names become relative to the user's working
+ * directory, and a message without a source position gets the directory as a prefix.
+ * @param restored the session that produced the messages
  */
 export function relocateMessages(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,

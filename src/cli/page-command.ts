@@ -6,7 +6,10 @@ import { passing } from './bundle-origin.ts';
 import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
-/** `kp2pcm page [FILES…]`: the page as one file, with these configurations in it, but without their passwords. */
+/**
+ * Runs `kp2pcm page [FILES…]`, which prints the HTML page with the given configurations embedded and their passwords
+ * masked.
+ */
 export async function runPage(session: Session): Promise<CommandResult> {
   const page = session.io.page?.();
   if (page === undefined)
@@ -32,7 +35,7 @@ export async function runPage(session: Session): Promise<CommandResult> {
       ...(names.length > 0 && { nodes: names.join(', ') }),
     };
   });
-  // Those that the translation needs; the page has the files and their names in another form.
+  // Embed only the translation options. Node names and kp2pcm.yaml are already part of the embedded files.
   const options = Object.fromEntries(
     Object.entries(session.options).filter(
       ([name]) => !passing.has(name) && !/^(?:nodes|companion)$/.test(name),
@@ -40,12 +43,12 @@ export async function runPage(session: Session): Promise<CommandResult> {
   );
   const json = JSON.stringify({ files, options });
   const place = 'id="given">';
-  // Within the element `<` could end it.
+  // Escape `<`, because it could close the script element that contains the JSON.
   const filled = page.replace(place, () => place + json.replaceAll('<', '\\u003c'));
   return { exitCode: exitCodes.done, output: filled, diagnostics, sources, pathOf };
 }
 
-/** The lines that messages show are cut there. */
+/** True if a file has a line so long that its masked copy is truncated. */
 function hasLongLine(files: FileTree, name: string): boolean {
   const content = files.read(name);
   return content.kind === 'text' && content.text.split('\n').some(({ length }) => length > shownCharacters);

@@ -18,10 +18,10 @@ import { version } from '../version.ts';
 const diagnosticsFormats = ['human', 'json', 'sarif', 'github'] as const;
 const diffFormats = ['text', 'markdown', 'json'] as const;
 const colorModes = ['auto', 'always', 'never'] as const;
-/** The most severe first. */
+/** The severities of messages, most severe first. */
 export const severities = ['error', 'warning', 'note'] as const;
 
-/** The options of a command line; absent if not given. */
+/** The options of a command line. An option that was not given is absent. */
 export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former'> {
   readonly emit?: (typeof emitted)[keyof typeof emitted];
   readonly output?: string;
@@ -41,7 +41,7 @@ export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPl
   readonly seed?: number;
 }
 
-/** What `--emit` takes; the file's own name will do, too. */
+/** The values of `--emit`, and the file that each one prints. The file name is accepted as a value too. */
 export const emitted = {
   migrate: 'migrate.sh',
   backup: 'backup.sh',
@@ -53,7 +53,9 @@ export const emitted = {
   config: 'config',
 } as const;
 
-/** Options by their flags: what they mean, and the words that they take, or what reads their value. */
+/**
+ * Options by their flags. Each has a help text, and optionally a list of choices or a function that parses its value.
+ */
 type OptionRows = Readonly<Record<string, string | readonly [string, readonly string[] | ValueReader]>>;
 type ValueReader = (word: string, before?: unknown) => unknown;
 
@@ -171,10 +173,13 @@ function selectOptions(rows: OptionRows, names: readonly string[]): OptionRows {
   );
 }
 
-/** Commands that were added after a release. Before, a call with such a word translated the file of that name. */
+/**
+ * Commands that were added after the first release. If a configuration file has such a name, the argument still means
+ * that file.
+ */
 const laterCommands: readonly string[] = ['regenerate', 'survey'];
 
-/** The commands: what each does, its arguments, and its options by their headings in the help. */
+/** The definition of each command: its description, its arguments, and its options under their help headings. */
 export const commandForms = {
   translate: {
     does: 'Translate the keepalived.conf of each node into a migration to Pacemaker, with scripts for the backup, the migration, the check and the rollback.',
@@ -258,7 +263,7 @@ export const commandForms = {
 
 export const commandNames = Object.keys(commandForms) as Invocation['command'][];
 
-/** The options of a command, in the order of the help. */
+/** Returns the options of a command, in the order of the help. */
 export function optionsOf(command: Invocation['command']) {
   return Object.entries<OptionRows>(commandForms[command].options).flatMap(([heading, rows]) =>
     Object.entries(rows).map(([flags, row]) => {
@@ -268,7 +273,7 @@ export function optionsOf(command: Invocation['command']) {
   );
 }
 
-/** What the help says of an option of the translation, by its long flag. */
+/** Returns the help text of a translation option, given its long flag. */
 export function meaningOf(flag: string): string {
   return optionsOf('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
 }
@@ -278,12 +283,15 @@ function emittedNamed(word: string): Options['emit'] {
   return found?.[1] ?? refuse(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
 }
 
-/** For an option that may be repeated. */
+/** Parses a comma-separated list of node names. If the option is repeated, the lists are joined. */
 function nodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
 }
 
-/** Empty for the series that is assumed anyway: its releases differ in what they run. */
+/**
+ * Parses the value of --keepalived. The default series 2.2 gives an empty string, because it must not select one
+ * particular 2.2 release.
+ */
 function keepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';
   const choices = `${series.join(', ')}, or a release such as 2.2.7`;
@@ -308,17 +316,17 @@ function refuse(reason: string): never {
 /** A parsed command line. */
 export interface Invocation {
   readonly command: keyof typeof commandForms;
-  /** `FILE`, `NAME=FILE`, `-`; the sides of `diff`; the code or keyword for `explain`. */
+  /** The positional arguments: input files, the two sides of `diff`, or the word for `explain`. */
   readonly words: readonly string[];
   readonly options: Options;
 }
 
-/** How diagnostics are shown: every command has this. */
+/** The options that control how messages are shown. Every command has them. */
 export type Presentation = Required<Pick<Options, 'diagnostics' | 'color'>>;
 
 type ParsedArguments =
   | { readonly kind: 'run'; readonly invocation: Invocation; readonly presentation: Presentation }
-  /** `--help` and `--version`: text for stdout. */
+  /** The text of `--help` or `--version`, for standard output. */
   | { readonly kind: 'show'; readonly text: string }
   | {
       readonly kind: 'wrong';
@@ -331,9 +339,9 @@ type ParsedArguments =
 const helpColumns = 94;
 
 /**
- * Parses a command line (without the program's own name). Never prints, never exits.
- *
- * @param isFile whether a word names a configuration, which then takes precedence over a later command of that name
+ * Parses a command line, given without the program name. This function never prints and never exits.
+ * @param isFile tests whether an argument names a configuration, which then takes precedence over a newer command of
+ * the same name
  */
 export function parseArguments(
   argv: readonly string[],
@@ -348,7 +356,7 @@ export function parseArguments(
     .addHelpText('after', helpBelow)
     .commandsGroup('Commands (kp2pcm help COMMAND shows their options):')
     .configureHelp({
-      // The descriptions name the choices themselves.
+      // Commander's list of choices is left out, because the help texts already name them.
       optionDescription: ({ description }) => description,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace('[options] ', '')}`,
       visibleCommands: ({ commands }) => [...commands],
@@ -384,12 +392,12 @@ export function parseArguments(
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode !== 0) problem = problemIn(error, argv);
   }
-  // Options are allowed before and after a sub-command; the later ones win.
+  // Options may come before or after a subcommand. Those after it take precedence.
   const given: Options[] = [program, ...program.commands].map((command) => command.opts());
   const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...given);
   const presentation = { diagnostics, color };
   if (problem !== undefined) {
-    // Commander adds the name that it takes an unknown one for.
+    // Commander appends "(Did you mean …?)" to its error. That suggestion becomes the help line.
     const [summary = '', meant] = problem.split(/\n\(Did you mean |\?\)$/);
     const command = program.commands.find((candidate) => argv.includes(candidate.name()))?.name();
     const more = `kp2pcm ${command === undefined ? '' : `${command} `}--help shows the usage`;
@@ -416,7 +424,7 @@ function describe(command: Command, name: Invocation['command']): void {
   }
 }
 
-/** Options that are valid, but not together. */
+/** Describes an invalid combination of options, or returns undefined if there is none. */
 function problemOf({ command, words, options }: Invocation): string | undefined {
   const { output, emit, check, overwrite, nodes, pcs, strict, texts } = options;
   if (command === 'explain') return undefined;
@@ -437,7 +445,7 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
   if (texts && command !== 'diff' && !check) return "'--texts' can be used only with 'diff' or '--check'";
-  // A bundle remembers from which files it was written.
+  // --check needs no files, because the output directory records them.
   if (words.length === 0 && !check && command !== 'page')
     return 'no configuration file is given; for example: kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh';
   if (command !== 'diff' && nodes && (words.length > 1 || words[0]?.includes('=')))
@@ -447,7 +455,10 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
   return undefined;
 }
 
-/** Options before a command reach it too. The commands for many clusters must not apply those of one translation to all. */
+/**
+ * Rejects translation options for the commands that work on many clusters. Commander would otherwise pass on any option
+ * that comes before the subcommand.
+ */
 function findForeignOption(command: Invocation['command'], options: Options): string | undefined {
   const own = optionsOf(command).filter(({ heading }) => heading === 'Options:');
   const allowed = [...own.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
@@ -461,7 +472,7 @@ function findForeignOption(command: Invocation['command'], options: Options): st
   return options.check && options.overwrite ? "'--overwrite' cannot be used with '--check'" : undefined;
 }
 
-/** What most people want. */
+/** The two most common invocations, for the help and the short usage text. */
 export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    write all scripts and the report
   kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh     write only migrate.sh
 `;

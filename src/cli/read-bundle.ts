@@ -13,12 +13,15 @@ import { type CommandResult, type Session, wrongUse } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
 import { alteredFiles } from './write-bundle.ts';
 
-/** Returns the request for a translation into an output directory, which keeps its profile, cluster name and token. */
+/**
+ * Adds the plan of an existing output directory to a session, so that the new plan keeps the profile, cluster name and
+ * token timeout.
+ */
 export function withEarlierPlan(session: Session, directory: string): TranslationRequest {
   return { ...session, earlierPlan: ifReadable(() => readBundle(directory).plan) };
 }
 
-/** Reads the bundle in a directory that the command line names. */
+/** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */
 export function loadBundle(directory: string, { io }: Session): Bundle | CommandResult {
   try {
     const path = resolve(io.cwd, directory);
@@ -34,21 +37,25 @@ export function loadBundle(directory: string, { io }: Session): Bundle | Command
   }
 }
 
-/** A directory that `-o` wrote, as far as it can be read. */
+/** The readable contents of an output directory. */
 interface Bundle extends Compared {
-  /** Why there is no plan although there is a plan.json. */
+  /** The reason why an existing plan.json cannot be used. */
   readonly planProblem?: string;
 }
 
-/** Reads a bundle. What is missing is missing in the result; throws when a file is there and cannot be read. */
+/**
+ * Reads the generated files of an output directory. Missing files are left out. Throws if a file exists but cannot be
+ * read.
+ */
 export function readBundle(directory: string): Bundle {
   const artefacts = artefactNames.flatMap((name): ComparedArtefact[] => {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];
-    // Another encoding, a byte order mark or other line ends do harm to a script only.
+    // Only plan.json is normalised. A different encoding or line ending breaks a script, so it must show up as a
+    // difference.
     const text = name === 'plan.json' ? savedText(path) : readFileSync(path, 'utf8');
-    // Windows has no run bit that could be compared.
+    // Windows has no executable bit to compare.
     const mode = process.platform === 'win32' ? {} : { executable: (stats.mode & 0o111) !== 0 };
     return [{ name, text, ...mode }];
   });
@@ -56,7 +63,7 @@ export function readBundle(directory: string): Bundle {
   return { artefacts, ...(plan && parsePlan(plan.text)) };
 }
 
-/** Checks only that a plan has the lists that a comparison reads; the format's number defines their content. */
+/** Parses plan.json. Only the format version and the presence of the required lists are checked, not their contents. */
 function parsePlan(text: string): Pick<Bundle, 'plan' | 'planProblem'> {
   const plan = ifReadable((): Plan | null => JSON.parse(text));
   if (plan === undefined) return { planProblem: damageOf(text) ?? 'it is not JSON' };

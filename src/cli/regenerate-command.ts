@@ -19,7 +19,10 @@ interface DirectoryResult extends CommandResult {
   readonly outcome: (typeof outcomes)[number];
 }
 
-/** `kp2pcm regenerate [--check] [DIRS…]`: writes or checks every output directory, with the arguments that it remembers. */
+/**
+ * Runs `kp2pcm regenerate [--check] [DIRS…]`, which writes or checks every output directory with its recorded
+ * arguments.
+ */
 export async function runRegenerate(session: Session): Promise<CommandResult> {
   const { cwd } = session.io;
   const words = session.words.length > 0 ? session.words : ['.'];

@@ -40,9 +40,8 @@ const commands = {
 
 /**
  * Runs one command line.
- *
- * @param argv the arguments without the program's name
- * @returns the exit code; nothing is thrown
+ * @param argv the arguments without the program name
+ * @returns the exit code. This function never throws.
  */
 export async function runCli(argv: readonly string[], io: CliIo): Promise<number> {
   try {
@@ -68,7 +67,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
             readOnce: onceReader(io),
           });
     const { diagnostics = [], output, remark, exitCode } = result;
-    // On a terminal a long script would push the messages off the screen.
+    // On a terminal, the output comes before the messages. Otherwise a long script would scroll them off the screen.
     if (output && io.stdout.isTTY) io.stdout.write(output);
     const said = renderDiagnostics(result, presentation, io);
     if (said !== '') io.stderr.write(said);
@@ -110,7 +109,9 @@ function isAsSevere(severity: Severity, limit: Severity): boolean {
   return severities.indexOf(severity) <= severities.indexOf(limit);
 }
 
-/** Whether to paint what goes to a stream; NO_COLOR applies when it is set and not empty (no-color.org). */
+/**
+ * Chooses whether the output to a stream is coloured. NO_COLOR applies if it is set and not empty (see no-color.org).
+ */
 function coloursFor(stream: TextSink, { env }: CliIo, { color }: Presentation) {
   const isWanted = stream.isTTY && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb';
   return color === 'always' || (color === 'auto' && isWanted) ? terminalColours : noColours;

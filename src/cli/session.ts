@@ -4,64 +4,74 @@ import type { Colours } from '../diagnostics/render-human.ts';
 import type { ShownSource } from '../translation.ts';
 import type { Invocation } from './parse-arguments.ts';
 
-/** A stream that text goes to. */
+/** An output stream for text. */
 export interface TextSink {
   write(text: string): void;
   readonly isTTY: boolean;
 }
 
-/** Everything of the outside world that the command line sees, so that tests can run it in their own process. */
+/**
+ * The streams and environment that the command line uses. Tests pass their own, so that they can run kp2pcm in-process.
+ */
 export interface CliIo {
   readonly stdout: TextSink;
   readonly stderr: TextSink;
   readonly stdin: AsyncIterable<Uint8Array> & { readonly isTTY?: boolean };
-  /** Absolute path that relative arguments are resolved against. */
+  /** The absolute path against which relative arguments are resolved. */
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** The page that is installed with the program. */
+  /** Returns the HTML page that is installed with the program. */
   readonly page?: () => string | undefined;
 }
 
-/** What every command works with: its arguments and options, and the outside world. */
+/** The input of every command: its arguments, its options, and access to streams and the environment. */
 export interface Session extends Pick<Invocation, 'words' | 'options'> {
   readonly io: CliIo;
-  /** For stdout. */
+  /** The colours for standard output. */
   readonly colours: Colours;
-  /** The content of a file, without a path of standard input. A pipe gives it only once, and a command may translate twice. */
+  /**
+   * Reads a file, or standard input if the path is undefined. The content is cached, because a pipe can be read only
+   * once and a command may translate twice.
+   */
   readOnce(path: string | undefined): Promise<FileContent>;
 }
 
 export const exitCodes = {
   done: 0,
-  /** `diff` and `--check`: something differs. `--strict`: something is not exact. `verify`: unannounced differences. */
+  /**
+   * `diff` or `--check` found a difference, `verify` found an unannounced one, or `--strict` or `--fail-on` applied.
+   */
   different: 1,
   wrongUse: 2,
   notTranslatable: 3,
-  /** `verify`: a program is not installed, or has failed. */
+  /** A program that `verify` needs is not installed or has failed. */
   toolMissing: 4,
   bug: 70,
 } as const;
 
-/** The result of a command: printed once, at the end, so that JSON or SARIF is one document. */
+/** The result of a command. It is printed once at the end, so that JSON or SARIF output is a single document. */
 export interface CommandResult {
   readonly exitCode: number;
-  /** For stdout. */
+  /** The text for standard output. */
   readonly output?: string;
-  /** For a person, on stderr below the messages. */
+  /** A closing text for human readers, printed on standard error after the messages. */
   readonly remark?: string;
-  /** For stderr. */
+  /** The messages for standard error. */
   readonly diagnostics?: readonly Diagnostic[];
   readonly sources?: readonly ShownSource[];
-  /** The path of a source seen from the working directory, for formats that annotate files. */
+  /** Returns the path of a source file relative to the working directory, for formats that annotate files. */
   readonly pathOf?: (file: string) => string;
 }
 
-/** A command that failed because of its arguments. */
+/** Returns the result of a command that failed because of its arguments. */
 export function wrongUse(...said: Parameters<typeof report>): CommandResult {
   return { exitCode: exitCodes.wrongUse, diagnostics: [report(...said)] };
 }
 
-/** A command with its output; without output, the input could not be translated. */
+/**
+ * Returns the result of a command that prints this output. Undefined output means that the input could not be
+ * translated.
+ */
 export function printed(output: string | undefined): CommandResult {
   return output === undefined
     ? { exitCode: exitCodes.notTranslatable }

@@ -4,7 +4,10 @@ import { ifReadable } from './if-readable.ts';
 import { runCli } from './run.ts';
 import { exitCodes } from './session.ts';
 
-/** When the reader of a pipe has ended (`kp2pcm … | head`), that is not an error. */
+/**
+ * Exits after a failed write to standard output. A closed pipe, as in `kp2pcm …
+ * head`, is not an error.
+ */
 function leave(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') process.exit();
   process.stderr.write(`kp2pcm: cannot write the output: ${error.message}\n`);
@@ -18,8 +21,8 @@ const sink = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
 });
 
 /**
- * Writes a text into a file completely or not at all: half a script must not be started. Node's own stream writes the text
- * in one call, and does not check how much of it was written.
+ * Writes a text to a file completely or not at all, so that nobody can run half a script. Node's own stream does not
+ * check for partial writes.
  */
 function writeFile(stream: NodeJS.WriteStream & { readonly fd: number }, text: string): void {
   const { fd } = stream;
@@ -40,19 +43,18 @@ function installedPage(): string | undefined {
 }
 
 /**
- * Runs the command line on this process.
- *
- * @param page returns the page for browsers; the single executable has it inside
+ * Runs the command line with the arguments and streams of this process.
+ * @param page returns the HTML page. The single executable passes its embedded copy.
  */
 export function start(page: () => string | undefined = installedPage): void {
   process.stdout.on('error', leave);
-  // The generated file is still written, and the exit code shows the result.
+  // Errors on standard error are ignored, so that the output is still written and the exit code stays meaningful.
   process.stderr.on('error', () => {});
-  // No process.exit at the end: it would cut what a pipe has not taken yet.
+  // Only set the exit code. Calling process.exit would discard output that a pipe has not yet consumed.
   void runCli(process.argv.slice(2), {
     stdout: sink(process.stdout),
     stderr: sink(process.stderr),
-    // Opened only when it is read: that takes 2 ms.
+    // Standard input is opened only on demand, because opening it takes 2 ms.
     get stdin() {
       return process.stdin;
     },

@@ -18,7 +18,7 @@ import { companionName, resolveInputs } from './inputs.ts';
 import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
 import { givenInput, translateFiles } from './translate-files.ts';
 
-/** `kp2pcm survey PATHS…`: finds the clusters among many hosts, and says what the migration of each one needs. */
+/** Runs `kp2pcm survey PATHS…`, which finds the clusters among many hosts and reports what each migration needs. */
 export async function runSurvey(given: Session): Promise<CommandResult> {
   const { format, ...options } = given.options;
   const session = { ...given, options };
@@ -47,14 +47,15 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
 async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
   const given = await givenInput({ ...session, words: [toArgument(file)] });
   if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // As in the translation of its cluster, absolute includes of HOST/keepalived.conf are looked up in that directory.
+  // Absolute includes of HOST/keepalived.conf are looked up in the host's directory, as they will be when its cluster
+  // is translated.
   const nodes = given.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
   return readHost(file, { ...given.input, nodes });
 }
 
-/** Translates the hosts as the command in their row would. */
+/** Translates the hosts of one cluster in the same way as the command that the survey prints for them. */
 async function translateHosts(
   hosts: readonly HostFile[],
   session: Session,

@@ -21,7 +21,7 @@ import { type CommandResult, exitCodes, printed, type Session, wrongUse } from '
 import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
 import { changedLines, type EditedFile, writeBundle } from './write-bundle.ts';
 
-/** `kp2pcm FILES…` */
+/** Runs `kp2pcm FILES…`, the translation itself. */
 export async function runTranslate(given: Session): Promise<CommandResult> {
   const { emit, output, check } = given.options;
   const directory = output === undefined ? undefined : resolve(given.io.cwd, output);
@@ -36,13 +36,16 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
   const request = directory === undefined ? session : withEarlierPlan(session, directory);
   const finish = directory === undefined ? print : check ? compareBundle : replaceBundle;
   const result = await withPlan(request, finish);
-  // Programs get all, and so does whoever has asked that a message decide the exit code.
+  // Minor messages are hidden from human readers, unless --strict or --fail-on lets messages decide the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
   return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
 }
 
-/** `kp2pcm check FILES…`: the diagnostics, the number of directives per outcome, and those that need a look. */
+/**
+ * Runs `kp2pcm check FILES…`, which counts the directives per outcome and lists the approximate, manual and unknown
+ * ones.
+ */
 export function runCheck(session: Session): Promise<CommandResult> {
   return withPlan(session, (plan) => {
     const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
@@ -55,12 +58,12 @@ export function runCheck(session: Session): Promise<CommandResult> {
   });
 }
 
-/** `kp2pcm init FILES…`: a draft of kp2pcm.yaml. */
+/** Runs `kp2pcm init FILES…`, which prints a draft of kp2pcm.yaml. */
 export function runInit(session: Session): Promise<CommandResult> {
   return withInput(session, initCompanion);
 }
 
-/** Reads the configurations without a plan; `show` makes the output of them. */
+/** Opens the input files and passes them to `show`, which produces the output. */
 async function withInput(session: Session, show: typeof initCompanion): Promise<CommandResult> {
   const given = await givenInput(session);
   if ('exitCode' in given) return given;
@@ -68,7 +71,7 @@ async function withInput(session: Session, show: typeof initCompanion): Promise<
   return { ...printed(text), diagnostics, sources, pathOf: given.pathOf };
 }
 
-/** Translates, and passes the plan to `finish`. */
+/** Translates the input files, and passes the plan to `finish`, which produces the output. */
 async function withPlan(
   session: TranslationRequest,
   finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
@@ -88,7 +91,7 @@ async function withPlan(
   };
 }
 
-/** `--strict`: one message about everything that is not exact. */
+/** For `--strict`: returns one message that counts everything that is not translated exactly. */
 function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
   const fates = countFates(plan);
   const counts = [
@@ -112,7 +115,7 @@ function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
   ];
 }
 
-/** One generated file, or the plan in another format, on stdout. */
+/** Prints the file that --emit selects. */
 function print(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): CommandResult {
   const target = targetNames.find((name) => name === emit);
   if (target) {
@@ -123,7 +126,7 @@ function print(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): 
   return printed(emitArtefacts(plan, wanted, pcs)[0]?.text);
 }
 
-/** `-o DIR`: all generated files, or none. */
+/** For `-o DIR`: writes all generated files, or none of them. */
 async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<CommandResult> {
   const { options, io } = session;
   const { output = '', overwrite, pcs } = options;
@@ -167,7 +170,10 @@ function copyKept(copy: string): Diagnostic {
   });
 }
 
-/** Names the lines that differ from what kp2pcm wrote, or, if this version cannot write that again, from what it writes now. */
+/**
+ * Reports an edited file with its changed lines. The file is compared with its original text if this version can
+ * reproduce it, and otherwise with the new text.
+ */
 function edited(
   { name, text, checksum }: EditedFile,
   directory: string,
@@ -183,7 +189,7 @@ function edited(
   });
 }
 
-/** `--check -o DIR`: are the files the same as those that would be written? */
+/** For `--check -o DIR`: compares the files in the directory with those that would be written now. */
 function compareBundle(plan: Plan, session: Session): CommandResult {
   const { output = '', pcs } = session.options;
   const committed = loadBundle(output, session);
@@ -203,7 +209,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
   const result = compare(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
-  // A lost run bit is no work of a release or a configuration.
+  // If only an executable bit differs, neither the kp2pcm version nor the configuration is the cause.
   const isOnlyMode = artefacts.every(({ name, text }) =>
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
@@ -211,7 +217,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
   return { ...result, diagnostics: reasonsOfDifference(directory, output, committed.plan, plan) };
 }
 
-/** Whether nothing else is different. */
+/** True if Windows line endings are the only difference between the stored and the new files. */
 function hasWindowsLineEnds(committed: readonly ComparedArtefact[], written: readonly Artefact[]): boolean {
   const texts = new Map(committed.map(({ name, text }) => [name, text]));
   return (

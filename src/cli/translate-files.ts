@@ -11,28 +11,31 @@ import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
 export interface TranslationRequest extends Session {
-  /** Default name of the node if there is only one file. */
+  /** The node name to use if there is only one file. */
   readonly onlyName?: string;
-  /** Other names for the given files, by their path in the tree: for a comparison, where both sides should look the same. */
+  /**
+   * Replacement names for the given files, by their path in the tree. `diff` uses them so that both sides have the same
+   * file names.
+   */
   readonly aliases?: ReadonlyMap<string, string>;
-  /** See `TranslateOptions`. */
+  /** The plan that may already be running on the cluster. See `TranslateOptions`. */
   readonly earlierPlan?: Plan | undefined;
 }
 
 interface TranslatedFiles extends Required<Translation> {
-  /** Its files have been read: a pipe gives its text only once. */
+  /** The input of the translation. Its files are cached, because a pipe can be read only once. */
   readonly input: TranslateInput;
   readonly pathOf: (file: string) => string;
 }
 
-/** The files that the words of a command line name, ready to be read. */
+/** The files that the command line names, ready to be read. */
 interface GivenInput {
   readonly input: TranslateInput;
-  /** Absolute path of the common directory of all files. */
+  /** The absolute path of the common directory of all files. */
   readonly root: string;
-  /** Absolute paths of the configurations. */
+  /** The absolute paths of the nodes' main configuration files. */
   readonly configurations: readonly string[];
-  /** Path of a source relative to the working directory, for the annotations of a CI service. */
+  /** Returns the path of a source file relative to the working directory, for annotations in a CI service. */
   readonly pathOf: (file: string) => string;
 }
 
@@ -57,7 +60,7 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
     return file === undefined ? [] : [posix.dirname(file)];
   });
   const { companion: _file, ...options } = wishes;
-  // Pipes have names in angle brackets.
+  // A name in angle brackets, such as <stdin>, stands for a pipe and has no path.
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)
       ? file
@@ -74,7 +77,10 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
   };
 }
 
-/** What may be meant by a path that is no file: those in the directory, a similar name next to it, or a command. */
+/**
+ * Suggests what the user may have meant by a path that is not a file: the files in that directory, a similar file name,
+ * or a command.
+ */
 function meantInstead(path: string, cwd: string): string | undefined {
   const status = statusOf(path);
   if (status?.isDirectory()) {

@@ -23,9 +23,9 @@ import { planFormat } from '../plan/plan.ts';
 import type { Artefact, ArtefactName } from '../translation.ts';
 import { ifReadable } from './if-readable.ts';
 
-/** The result of writing a bundle; if it was not written, the directory is unchanged. */
+/** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
 type BundleResult =
-  /** `copies`: new names of former files that may have been edited. */
+  /** `copies` lists the backup copies of replaced files that may have been edited. */
   | { readonly kind: 'written'; readonly copies: readonly string[] }
   | { readonly kind: 'foreign'; readonly name: string }
   | { readonly kind: 'edited'; readonly files: readonly EditedFile[] }
@@ -35,18 +35,18 @@ type NewFile = Pick<Artefact, 'text' | 'executable'> & { readonly name: string }
 
 interface WriteOptions {
   readonly overwrite?: boolean | undefined;
-  /** The arguments that kp2pcm.sha256 remembers. */
+  /** The command line arguments to record in kp2pcm.sha256. */
   readonly given?: readonly string[] | undefined;
-  /** The text of .gitattributes. It is not written if the user has a file of that name there. */
+  /** The text of .gitattributes. It is not written if the directory has a .gitattributes of the user's own. */
   readonly gitAttributes?: string;
-  /** A test makes it fail. */
+  /** The function that renames files. Tests pass one that fails. */
   readonly rename?: typeof renameSync;
 }
 
 /**
- * Writes all generated files into a directory, or none: they are written to a temporary directory next to the targets, and
- * then renamed one by one; a rename is atomic, and if one fails the former files are restored. Other files are not changed,
- * and edited ones only with `overwrite`; a copy of them is kept.
+ * Writes all generated files into a directory, or none of them. The files are first written to a temporary subdirectory
+ * and then renamed into place. If a rename fails, the previous files are restored.
+ * Other files are left alone. Edited files are replaced only with `overwrite`, and a copy of each is kept.
  */
 export function writeBundle(
   directory: string,
@@ -73,7 +73,7 @@ export function writeBundle(
     created = undefined;
     return { kind: 'written', copies: [...copies.keys()] };
   } catch (error) {
-    // Then the staging directory has the only copies of the former files.
+    // Keep the staging directory, because it now holds the only copies of the previous files.
     if (error instanceof FormerFilesLeft) staging = undefined;
     return { kind: 'failed', reason: reasonOf(error) };
   } finally {
@@ -88,7 +88,10 @@ function mayWriteGitAttributes(directory: string): boolean {
   return entry === undefined || (entry.isFile() && isOwnGitAttributes(ifReadable(() => textOf(path)) ?? ''));
 }
 
-/** Returns the first one that was missing. The recursive mkdir of Node 20 never ends in /proc, where none can be made. */
+/**
+ * Creates a directory and its missing parents, and returns the topmost directory that it created. Node 20's recursive
+ * mkdir is not used, because it hangs for paths in /proc.
+ */
 function makeDirectory(directory: string): string | undefined {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
   const first = dirname(directory) === directory ? undefined : makeDirectory(dirname(directory));
@@ -97,8 +100,8 @@ function makeDirectory(directory: string): string | undefined {
 }
 
 /**
- * The first name of a generated file that something else has: not a file, or a file in a directory without kp2pcm's plan.json,
- * since names such as backup.sh and check.sh are common.
+ * Returns the first generated file name that is already taken by something that kp2pcm did not write. Names such as
+ * backup.sh are common, so a file counts as kp2pcm's only if the directory has kp2pcm's plan.json.
  */
 function foreignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
   const own = hasOwnPlan(directory);
@@ -108,18 +111,18 @@ function foreignFile(directory: string, artefacts: readonly Artefact[]): string 
   })?.name;
 }
 
-/** True if the directory has a plan.json of kp2pcm. */
+/** True if the directory has a plan.json that kp2pcm wrote. */
 export function hasOwnPlan(directory: string): boolean {
-  // Also in one that an editor or an unfinished merge has damaged.
+  // Search for the format instead of parsing the JSON, because an editor or a merge conflict may have damaged the file.
   const plan = ifReadable(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
   const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
   return format === planFormat.replace(/\d+$/, '');
 }
 
-/** Also a link that leads nowhere. */
+/** Returns the status of a directory entry without following links, so that a dangling link counts as existing. */
 const entryAt = (path: string) => lstatSync(path, { throwIfNoEntry: false });
 
-/** `migrate.sh.old`, or with a number if that is taken. */
+/** Returns an unused name for a backup copy, such as `migrate.sh.old` or `migrate.sh.old2`. */
 function freeName(directory: string, name: string): string {
   let candidate = `${name}.old`;
   for (let number = 2; entryAt(join(directory, candidate)); number++) candidate = `${name}.old${number}`;
@@ -130,7 +133,7 @@ function stage(staging: string, { name, text, executable }: NewFile): void {
   const descriptor = openSync(join(staging, name), 'wx');
   try {
     writeFileSync(descriptor, text);
-    // The mode is set and does not depend on the umask: reviewers and git see the same everywhere.
+    // Set the mode explicitly, so that it does not depend on the umask and is the same on every machine.
     fchmodSync(descriptor, executable ? 0o755 : 0o644);
     fsyncSync(descriptor);
   } finally {
@@ -140,7 +143,10 @@ function stage(staging: string, { name, text, executable }: NewFile): void {
 
 class FormerFilesLeft extends Error {}
 
-/** @param copies where a copy of a former file is kept, and the file's name */
+/**
+ * Moves the staged files into place, and restores the previous files if that fails.
+ * @param copies maps the name of each backup copy to the name of the file that it preserves
+ */
 function replaceAll(
   directory: string,
   staging: string,
@@ -172,13 +178,16 @@ function replaceAll(
   }
 }
 
-/** The system's error, without the name of the call and the path: `permission denied`. */
+/** Returns the text of a system error without its code, system call and path, such as `permission denied`. */
 function reasonOf(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /^[A-Z]+: ([^,]+), /.exec(message)?.[1] ?? message;
 }
 
-/** A second name for the former file, so that there is no moment without one. */
+/**
+ * Gives an existing file a second name, so that it can be replaced atomically and restored later. Returns false if the
+ * file does not exist.
+ */
 function keepFormer(target: string, keep: string): boolean {
   if (!entryAt(target)) return false;
   try {
@@ -190,38 +199,41 @@ function keepFormer(target: string, keep: string): boolean {
   return true;
 }
 
-/** Removes the directories that were created for a bundle that was not written, the innermost first. */
+/** Removes the directories that were created for a failed write, innermost first. */
 function removeEmptyDirectories(directory: string, first: string): void {
   try {
     for (let path = directory; path.length >= first.length; path = join(path, '..')) rmdirSync(path);
   } catch {
-    // It is no longer empty.
+    // A directory that is not empty stays.
   }
 }
 
-/** A file of a bundle that is not as kp2pcm wrote it. */
+/** A file in an output directory that differs from what kp2pcm wrote. */
 export interface EditedFile {
   readonly name: ArtefactName;
   readonly text: string;
-  /** Of what kp2pcm wrote; absent in a bundle of 0.1.0, where it is not known whether the file was edited. */
+  /** The checksum of the original file. Absent for a directory of kp2pcm 0.1.0, where edits cannot be detected. */
   readonly checksum?: string;
 }
 
-/** What kp2pcm wrote into a directory, by the names of the files; nothing for a bundle of 0.1.0. */
+/** Returns the recorded checksum of each generated file. The map is empty for a directory of kp2pcm 0.1.0. */
 function checksumsIn(directory: string): Map<string, string> {
   const written = ifReadable(() => textOf(join(directory, checksumsName))) ?? '';
   const lines = written.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
   return new Map([...lines].map(([, checksum = '', name = '']) => [name, checksum]));
 }
 
-/** Names of the files in a bundle that are missing, or not what kp2pcm wrote. */
+/** Returns the names of the generated files that are missing or no longer match their checksums. */
 export function alteredFiles(directory: string): string[] {
   const isAsWritten = ([name, checksum]: [string, string]) =>
     ifReadable(() => checksumOf(textOf(join(directory, name)))) === checksum;
   return [...checksumsIn(directory)].filter((entry) => !isAsWritten(entry)).map(([name]) => name);
 }
 
-/** The files that would be lost: neither what kp2pcm wrote, nor what it writes now. */
+/**
+ * Returns the files whose content would be lost by overwriting, because they match neither their recorded checksum nor
+ * the new text.
+ */
 function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedFile[] {
   const checksums = checksumsIn(directory);
   return artefacts.flatMap(({ name, text: next }): EditedFile[] => {
@@ -234,17 +246,17 @@ function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedF
   });
 }
 
-/** Git may have given the files the line ends of Windows. */
+/** Reads a text file and converts Windows line endings, which Git may have introduced. */
 function textOf(path: string): string {
   return readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** The lines of an edited file that the original does not have: their numbers, and the variable that each one sets. */
+/** Lists the numbers of the lines that were added to or changed in a file, each with the variable that it sets. */
 export function changedLines(edited: string, original: string): string {
   const known = new Set(original.split('\n'));
   const changed = edited.split('\n').flatMap((line, index) => {
     if (known.has(line)) return [];
-    // The value may be a password.
+    // Show only the variable name, because the value may be a password.
     const variable = /^\s*(\w+)=/.exec(line)?.[1];
     return [`${index + 1}${variable === undefined ? '' : ` (${variable})`}`];
   });

@@ -1,4 +1,5 @@
-// Run by the build: translates the files given, one after the other, and keeps what V8 compiled on the way.
+// The build runs this program. It translates the given files, and saves the code that V8 has compiled as the code
+// cache.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeCacheName, loadProgram } from './load-program.ts';

@@ -5,8 +5,8 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { usualNode } from '../verify/placement-model.ts';
 
 /**
- * The earlier plan with the names that its groups have in the later one: a group is the one that had most of its addresses,
- * as for migrate.sh, since an instance can be renamed, and two can swap their names.
+ * Returns the earlier plan with its groups renamed to their names in the later plan. Like migrate.sh, this matches
+ * groups by their VIPs, because instances can be renamed or can swap names.
  */
 export function withLaterNames(before: Plan, after: Plan): Plan {
   const names = groupNames(before, after);
@@ -17,7 +17,7 @@ export function withLaterNames(before: Plan, after: Plan): Plan {
   );
 }
 
-/** The later names of groups, by their earlier ones. */
+/** Maps the name of each group in the earlier plan to its name in the later plan. */
 export function groupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
   const holders = byAddress(membersOf(after));
@@ -36,13 +36,13 @@ export function groupNames(before: Plan, after: Plan): ReadonlyMap<string, strin
     names.set(old, fresh);
     taken.add(fresh);
   }
-  // One that goes must not be taken for another that has its name now.
+  // A removed group gets a suffix if another group now has its name, so that the two are not confused.
   for (const { group } of before.instances)
     if (!names.has(group) && taken.has(group)) names.set(group, `${group} (before)`);
   return names;
 }
 
-/** An address in its group. */
+/** A VIP together with its group and plan. */
 interface Member {
   readonly plan: Plan;
   readonly instance: PlanInstance;
@@ -50,8 +50,8 @@ interface Member {
 }
 
 /**
- * What becomes of each address when migrate.sh changes a running cluster in normal operation, in the words of migrate.sh:
- * a line for each that changes, and one for all that stay.
+ * Describes what happens to each VIP when migrate.sh applies the change to a healthy cluster, in the same words as
+ * migrate.sh. Each VIP that changes gets a line, and one last line lists the others.
  */
 export function addressChanges(earlier: Plan, after: Plan): string[] {
   const before = withLaterNames(earlier, after);
@@ -90,12 +90,18 @@ function membersOf(plan: Plan): Member[] {
 
 const byAddress = (members: readonly Member[]) => groupedBy(members, ({ address }) => address.address);
 
-/** As migrate.sh names it: one that is valid on its interface only has that with it. */
+/**
+ * Returns the name of a VIP as migrate.sh prints it. A VIP that is unique only per interface gets `%interface`
+ * appended.
+ */
 function nameOf({ address: { address, interfaces, byInterface } }: Member): string {
   return byInterface ? `${address}%${Object.values(interfaces)[0]}` : address;
 }
 
-/** The same addresses in the earlier plan; where a plan has one on several interfaces, that on the same. */
+/**
+ * Matches each VIP of the new plan with the same VIP in the earlier plan. If a VIP is on several interfaces, the
+ * interface must match too.
+ */
 function formersOf(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
   const [news, olds] = [byAddress(fresh), byAddress(old)];
   const links = ({ address: { interfaces } }: Member) => Object.values(interfaces).join(' ');
@@ -110,9 +116,9 @@ function formersOf(fresh: readonly Member[], old: readonly Member[]): Map<PlanAd
   );
 }
 
-/** The node that has most of a group's addresses, where migrate.sh begins with it. */
+/** Returns the node that currently holds most of a group's VIPs. migrate.sh starts the group on that node. */
 function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
-  // Of several nodes the one where the group was.
+  // In a tie, prefer the node on which the group of the same name ran.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -120,7 +126,7 @@ function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | 
   return [...groupedBy(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
-/** What happens to an address that both plans have; nothing if it stays as it is. */
+/** Describes what happens to a VIP that is in both plans. Returns undefined if nothing changes. */
 function changeOf(former: Member, now: Member, later: string | undefined): string | undefined {
   const name = nameOf(now);
   const node = usualNode(former.plan, former.instance);
@@ -151,12 +157,12 @@ function placeOn({ address: { interfaces, prefixLength } }: Member, node = ''): 
 }
 
 /**
- * Why Pacemaker starts an address again: other parameters of its resource, or of one that starts before it. That is no other
- * address, since migrate.sh puts those that change at the end of the group.
+ * Explains why Pacemaker restarts a VIP: the parameters of its resource have changed, or those of an earlier member of
+ * its group. Other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end of the group.
  */
 function restartOf(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;
-  // Between a resource of its own and a shared one it is handed over.
+  // A VIP that moves between its own resource and a shared one is handed over without a restart.
   if (former.address.resource !== resource) return undefined;
   const members = primitivesIn(now.plan, now.instance.group).map(({ id }) => id);
   const others = new Set(
@@ -167,7 +173,7 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
     .filter((id) => !others.has(id))
     .map((id) => {
       const [old, fresh] = [former, now].map(({ plan }) => parametersOn(plan, id, node));
-      // A shared resource only adds and removes what differs.
+      // A shared resource does not restart. It only adds and removes the VIPs that changed.
       if (!old || !fresh || [listAgent, migratingAgent].includes(fresh['agent'] ?? '')) return undefined;
       const changed = Object.keys({ ...old, ...fresh }).filter((name) => old[name] !== fresh[name]);
       return changed.length === 0 ? undefined : `${id} gets a new ${changed.join(', ')}`;

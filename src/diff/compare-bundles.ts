@@ -7,12 +7,12 @@ import { adoptLaterWording, describeRewordedSteps } from './rewording.ts';
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
 import { lossesOf, summaryOf } from './summary.ts';
 
-/** One side, ready to be compared. */
+/** One side of a comparison: its generated files and, if available, its plan. */
 export interface Compared extends WrittenFiles {
   readonly plan?: Plan;
 }
 
-/** Everything that differs between two plans and their generated files. */
+/** Compares two plans and their generated files. */
 export function compareBundles(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
   const mayBeReworded = !isSameBuild(before.build, after.build);

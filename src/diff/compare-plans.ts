@@ -7,33 +7,32 @@ export type PlanArea = keyof ReturnType<typeof itemsOf>;
 
 export interface FieldChange {
   readonly field: string;
-  /** Absent: the field was not there. */
+  /** The old value. Absent if the field was added. */
   readonly before?: string;
-  /** Absent: the field is gone. */
+  /** The new value. Absent if the field was removed. */
   readonly after?: string;
 }
 
-/** One difference in meaning between two plans. */
+/** One difference between two plans that affects the cluster. */
 export interface PlanChange {
   readonly kind: 'added' | 'removed' | 'changed';
   readonly area: PlanArea;
-  /** Its name for the reader: an id, or `VI_1 prefers lb1`. */
+  /** The name of the changed element for the reader, such as a resource ID or `VI_1 prefers lb1`. */
   readonly name: string;
-  /** For `added` and `removed` the fields that it has or had; for `changed` those that differ. */
+  /** All fields of an added or removed element, or the differing fields of a changed one. */
   readonly fields: readonly FieldChange[];
 }
 
-/** One element of a plan as flat text: its name and its fields. */
+/** One element of a plan, flattened to a name and text fields. */
 interface Item {
-  /** Equal in both plans for the same element. */
+  /** The key that identifies the same element in both plans. */
   readonly key: string;
   readonly name: string;
   readonly fields: Readonly<Record<string, string>>;
 }
 
 /**
- * What differs in meaning between two plans. Places in the source, reasons and comments are ignored:
- * a moved line or another comment changes nothing on a cluster.
+ * Lists the differences between two plans that affect the cluster. Source positions, reasons and comments are ignored.
  */
 export function comparePlans(before: Plan, after: Plan): PlanChange[] {
   const oldItems = itemsOf(before);
@@ -61,7 +60,7 @@ function compareFields(before: Item['fields'], after: Item['fields']): FieldChan
   });
 }
 
-/** All elements of a plan, in the order of output. */
+/** Flattens all elements of a plan, grouped by area in output order. */
 function itemsOf(plan: Plan) {
   const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
@@ -105,7 +104,10 @@ function item(name: string, fields: Item['fields'], key = name): Item {
   return { key, name, fields };
 }
 
-/** Two items may share a key (two rules on one attribute): the second gets its number, so that neither hides the other. */
+/**
+ * Appends a number to repeated keys, so that two items with the same key, such as two rules on one attribute, do not
+ * hide each other.
+ */
 function unique(items: readonly Item[]): Item[] {
   const seen = new Map<string, number>();
   return items.map((changed) => {
@@ -128,7 +130,10 @@ function resourceFields(resource: Resource): Item['fields'] {
   return Object.assign({ agent, ...attributes }, Object.fromEntries(onNodes), ...operations, meta);
 }
 
-/** Constraints are matched by their resources and nodes, since the ids that pcs generates contain the score. */
+/**
+ * Flattens a location constraint. Its key consists of the resource and the node, because the ID that pcs generates
+ * changes with the score.
+ */
 function constraintItem(constraint: Constraint): Item {
   const { kind, resource, node } = constraint;
   if (kind === 'avoids') return item(`${resource} avoids ${node}`, {});
@@ -153,10 +158,13 @@ function present(record: Readonly<Record<string, string>>): Record<string, strin
   return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== ''));
 }
 
-/** More differences than these take long to find, and nobody reads them. */
+/**
+ * The maximum number of differing commands to search for. Beyond it, the comparison is slow, and all commands are
+ * listed as replaced.
+ */
 const comparedCommands = 2000;
 
-/** The commands that only one of two plans has, as an administrator types them, with `- ` or `+ ` before them. */
+/** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. */
 export function changedCommands(before: Plan, after: Plan): string[] {
   const [old, fresh] = [before, after].map(({ commands }) =>
     commands.map(({ argv }) => visibleLine(argv.map(quoteText).join(' '))),
@@ -170,32 +178,32 @@ export function changedCommands(before: Plan, after: Plan): string[] {
   );
 }
 
-/** The fields of a generated file that a comparison needs; one read from a directory has no others. */
+/** The fields of a generated file that a comparison needs. */
 export interface ComparedArtefact {
   readonly name: string;
   readonly text: string;
-  /** Absent: not known, and then not compared. */
+  /** Whether the file is executable. If this is absent, the mode is not compared. */
   readonly executable?: boolean;
 }
 
 export interface ArtefactDiff {
   readonly name: string;
   readonly kind: 'added' | 'removed' | 'changed';
-  /** Unified diff with its file headers, ending in a line feed. */
+  /** The unified diff with its file headers, ending in a line feed. */
   readonly patch: string;
   readonly addedLines: number;
   readonly removedLines: number;
 }
 
-/** Lines around a change, as in `diff -u`. */
+/** The number of context lines around a change, as in `diff -u`. */
 const contextLines = 3;
 /**
- * The work grows with the square of the number of differing lines: beyond this the line-by-line comparison takes seconds
- * and the result is too long to read.
+ * The maximum number of differing lines for a line-by-line diff. The work grows with the square of this number, so
+ * larger diffs would take seconds.
  */
 const comparedLines = 4000;
 
-/** The generated files that differ, in the order of `after`, then the removed ones. */
+/** Returns the generated files that differ, in the order of `after`, followed by the removed ones. */
 export function diffArtefacts(
   before: readonly ComparedArtefact[],
   after: readonly ComparedArtefact[],
@@ -218,7 +226,7 @@ function diffOne(
   if (kind === 'changed' && old === fresh)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
   const header = `${mode}--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
-  // Comparing the lines of a script takes up to a second after an upgrade, and most outputs only name the file.
+  // The patch is computed on demand. It can take a second after an upgrade, and most outputs only name the file.
   let known: LineChanges | undefined;
   const compare = (): LineChanges => {
     known ??= compareLines(header, old, fresh);
@@ -253,7 +261,7 @@ function compareLines(header: string, old: string, fresh: string): LineChanges {
   return { patch: header + hunks, addedLines: linesWith('+'), removedLines: linesWith('-') };
 }
 
-/** As git writes it: a script without its run bit is not what would be written. */
+/** Describes a change of the executable bit in Git's format, or returns an empty string if there is none. */
 function modeChange(before: ComparedArtefact | undefined, after: ComparedArtefact | undefined): string {
   const [old, fresh] = [before?.executable, after?.executable];
   if (old === undefined || fresh === undefined || old === fresh) return '';
@@ -264,11 +272,11 @@ function hunksOf(before: string, after: string): string | undefined {
   if (before === '' || after === '') return wholeFile(before, after);
   const options = { context: contextLines, headerOptions: FILE_HEADERS_ONLY, maxEditLength: comparedLines };
   const patch = createTwoFilesPatch('a', 'b', before, after, undefined, undefined, options);
-  // The headers are written here, because jsdiff does not support /dev/null.
+  // Drop jsdiff's file headers. The caller writes its own, because jsdiff does not support /dev/null.
   return patch?.split('\n').slice(2).join('\n');
 }
 
-/** A new or a removed file needs no comparison, however long it is. */
+/** Returns the diff of an added or removed file, which needs no line-by-line comparison. */
 function wholeFile(before: string, after: string): string {
   const [sign, text] = before === '' ? ['+', after] : ['-', before];
   const lines = text.split('\n');

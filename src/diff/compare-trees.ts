@@ -7,14 +7,14 @@ import type { Comparison } from './render.ts';
 
 /** An output directory in an old and a new tree. A side is absent if that tree does not have the directory. */
 export interface DirectoryPair {
-  /** The path below the top of the trees. */
+  /** The path of the output directory, relative to the top of both trees. */
   readonly directory: string;
   readonly before?: Compared | undefined;
   /** The files as they are stored in the new tree. */
   readonly after?: Compared | undefined;
   /** The files that kp2pcm would write now, if they differ from the stored ones, and why they differ. */
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
-  /** Why the directory of the new tree cannot be regenerated. */
+  /** The reason why the directory in the new tree cannot be regenerated. */
   readonly problem?: string;
 }
 

@@ -1,8 +1,8 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different configurations, whichever releases made them. Only facts that a plan copies
- * from keepalived.conf are compared, so a changed value that the plan only has in its translated form is not noticed.
+ * True if two plans were made from different configurations, even if different releases made them. Only facts that a
+ * plan copies unchanged from keepalived.conf are compared, so some changed values go unnoticed.
  */
 export function hasOtherConfiguration(before: Plan, after: Plan): boolean {
   return listCopiedFacts(before) !== listCopiedFacts(after);

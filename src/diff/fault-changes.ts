@@ -1,7 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 
-/** Returns a sentence for each fault of Keepalived's failover that the change adds or fixes. The cluster may stay the same. */
+/** Returns a sentence for each problem in the Keepalived configuration that the change introduces or fixes. */
 export function describeFaultChanges(before: Plan, after: Plan): string[] {
   const onlyIn = (plan: Plan, other: Plan) => {
     const known = new Set(other.faults?.map(({ summary }) => summary));

@@ -4,10 +4,10 @@ import { commentCharacters, linesThatFit, quoteForComment } from './comment-text
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
 import { describeCluster, type RenderWishes, renderMarkdownBody, renderText } from './render.ts';
 
-/** The first line of the comment. A CI job finds its earlier comment by this line, which the page does not show. */
+/** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
 const tableCharacters = 20_000;
-/** A section with less room would show little more than its heading. */
+/** The minimum size of a cluster's section. A smaller one would show little more than its heading. */
 const leastSectionCharacters = 1000;
 
 /** Renders the comparison of two trees for a terminal or a log. */
@@ -26,7 +26,7 @@ export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderWishe
   const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
   for (const [index, cluster] of shown.entries()) {
     const heading = `#### ${quoteForComment(visibleLine(titleOf(cluster)).slice(0, 300))}\n\n`;
-    // A section may use the room that the sections before it have left.
+    // A section may also use the space that earlier sections did not need.
     const share = room / (shown.length - index) - heading.length;
     const section = heading + renderMarkdownBody(cluster, wishes, share);
     parts.push(section);

@@ -8,37 +8,37 @@ export interface ComparedCluster {
   readonly nodes: readonly string[];
 }
 
-/** The result of a comparison, in the order in which it is read. */
+/** The result of comparing two versions of a cluster. */
 export interface Comparison {
   /** The cluster after the change. Absent if neither side has a plan. */
   readonly cluster?: ComparedCluster;
   /** Sentences that the reader must know first, such as that the directory was not regenerated. */
   readonly notices?: readonly string[];
-  /** What changes for the cluster, in sentences. */
+  /** Sentences that describe what changes for the cluster. */
   readonly summary: readonly string[];
-  /** The commands that only one side has, with `- ` or `+ ` before them. */
+  /** The commands that only one side has, prefixed with `- ` or `+ `. */
   readonly commands: readonly string[];
-  /** Absent: one side has no plan to compare (a stale or broken bundle). */
+  /** The changes of the plan. Absent if one side has no usable plan.json. */
   readonly changes?: readonly PlanChange[];
-  /** What becomes of each address when a running cluster is changed. */
+  /** Sentences that describe what happens to each VIP when the change is applied to a running cluster. */
   readonly moves?: readonly string[];
   readonly artefacts: readonly ArtefactDiff[];
-  /** Paths of files that are missing, or not as kp2pcm wrote them: the plan does not say what they do. */
+  /** The paths of generated files that are missing or were edited. The plan does not describe their behaviour. */
   readonly edited?: readonly string[];
-  /** What is new in the configuration and not translated as it is. */
+  /** Sentences about new directives that are not translated exactly. */
   readonly losses?: readonly string[];
-  /** Sentences about what the change breaks or fixes in the failover under Keepalived. */
+  /** Sentences about problems in the Keepalived configuration that the change introduces or fixes. */
   readonly faults?: readonly string[];
   /** Sentences about changed script code, changed agents, and another version of kp2pcm. */
   readonly code?: readonly string[];
 }
 
 export interface RenderWishes {
-  /** Also the differences of the generated files. */
+  /** If true, the changed lines of the generated files are shown too. */
   readonly texts?: boolean | undefined;
 }
 
-/** The sentences; without a change for the cluster, what differs instead. */
+/** Returns the sentences that summarise a comparison. If the cluster stays the same, they say which files differ. */
 function sentencesOf(
   { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,
   { texts }: RenderWishes,
@@ -64,7 +64,7 @@ function sentencesOf(
   ];
 }
 
-/** Without a change for the cluster nothing becomes of them. */
+/** Returns the lines about the VIPs, or none if the plan has not changed. */
 function addressLines({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
 }
@@ -75,7 +75,7 @@ function sizeOf({ addedLines, removedLines }: ArtefactDiff): string {
   return addedLines + removedLines === 0 ? 'file mode' : `+${addedLines} −${removedLines}`;
 }
 
-/** A comparison for a terminal or a log. */
+/** Renders a comparison for a terminal or a log. */
 export function renderText(
   comparison: Comparison,
   wishes: RenderWishes = {},
@@ -101,13 +101,13 @@ function paintLine(line: string, colours: Colours): string {
   return line.startsWith('-') ? colours.removed(line) : line;
 }
 
-/** For programs: always everything. */
+/** Renders a comparison as JSON, which always includes every detail. */
 export function renderJson(comparison: Comparison): string {
   return visibleJson(comparison);
 }
 
 const sentenceCharacters = 1000;
-/** The room for the lines that say what was left out, and for the markup around the commands. */
+/** The space reserved for the "and N more" lines and for the markup around the commands. */
 const reservedCharacters = 200;
 
 /** Returns the name of a cluster with its nodes, because many clusters of earlier releases are all called keepalived. */
@@ -115,7 +115,7 @@ export function describeCluster({ name, nodes }: ComparedCluster): string {
   return `${name} (${nodes.join(', ')})`;
 }
 
-/** A comparison as a comment of a pull request. */
+/** Renders a comparison as a comment for a pull request. */
 export function renderMarkdown(comparison: Comparison, wishes: RenderWishes = {}): string {
   const { cluster } = comparison;
   const name = cluster && quoteForComment(shortened(visibleLine(describeCluster(cluster))));
@@ -123,7 +123,10 @@ export function renderMarkdown(comparison: Comparison, wishes: RenderWishes = {}
   return heading + renderMarkdownBody(comparison, wishes, commentCharacters - heading.length);
 }
 
-/** Renders the sentences, and below them the folded commands and files, as far as they fit into the characters. */
+/**
+ * Renders the summary, followed by collapsed lists of the commands and files, within a limit on the number of
+ * characters.
+ */
 export function renderMarkdownBody(comparison: Comparison, wishes: RenderWishes, characters: number): string {
   const { commands, artefacts } = comparison;
   const items = renderListItems(comparison, wishes, characters - reservedCharacters);
@@ -175,7 +178,7 @@ function shortened(sentence: string): string {
 
 function fold(title: string, text: string): string {
   const visible = visibleText(text);
-  // Longer than any run of backticks in the text, which then cannot end it.
+  // The code fence is longer than any run of backticks in the text, so that the text cannot close it.
   const longestRun = Math.max(2, ...(visible.match(/`+/g) ?? []).map((run) => run.length));
   const fence = '`'.repeat(longestRun + 1);
   return `<details><summary>${title}</summary>\n\n${fence}diff\n${visible}${fence}\n\n</details>\n`;

@@ -3,12 +3,12 @@ import { type BuildIdentity, describeBuild } from '../emit/build-identity.ts';
 import { listOf } from '../emit/report-instances.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
-/** Generated files, and the kp2pcm that wrote them. */
+/** Generated files, and the build of kp2pcm that wrote them. */
 export interface WrittenFiles {
   readonly artefacts: readonly ComparedArtefact[];
-  /** Absent if it is not known. */
+  /** The build that wrote the files. Absent if it is not known. */
   readonly build?: BuildIdentity;
-  /** Paths of files of an output directory that are not as kp2pcm wrote them. */
+  /** The paths of files in an output directory that are missing or were edited. */
   readonly edited?: readonly string[];
 }
 
@@ -18,14 +18,17 @@ interface ScriptPair {
   readonly after: string;
 }
 
-/** Returns sentences about changed script code, changed agents, and another kp2pcm. The plan does not show these. */
+/**
+ * Returns sentences about changes that the plan does not show: script code, resource agents, and the version of kp2pcm.
+ */
 export function describeCodeChanges(
   before: WrittenFiles,
   after: WrittenFiles,
   changes: readonly PlanChange[],
 ): string[] {
   const scripts = pairChangedScripts(before, after);
-  // A changed plan also changes its own part of each script, and the sentences about the plan already describe that.
+  // If the plan has changed, compare only the fixed part of each script. The summary of the plan already covers the
+  // rest.
   const compared = changes.length > 0 ? extractFixedPart : (text: string) => text;
   const changed = scripts
     .filter((script) => removeComments(compared(script.before)) !== removeComments(compared(script.after)))
@@ -84,7 +87,7 @@ function extractFixedPart(script: string): string {
   return start < 0 ? '' : script.slice(start);
 }
 
-/** Removes empty lines and lines that are only a comment. The line `#!` is code. */
+/** Removes empty lines and comment lines from a script. The `#!` line is kept. */
 export function removeComments(script: string): string {
   return script.replace(/^[ \t]*(?:#(?!!).*)?\n/gm, '');
 }

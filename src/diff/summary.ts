@@ -12,12 +12,14 @@ import { PlacementModel, usualNode } from '../verify/placement-model.ts';
 import { groupNames, withLaterNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
-/** What the failure of a node, or of a check on it, does to the groups that it has. */
+/** The effect on a group when its active node fails, or when a check fails on that node. */
 interface Failover {
   readonly group: string;
-  /** `lb1 fails`, `check-haproxy fails on lb1`. */
+  /** The failure in words, such as `lb1 fails` or `check-haproxy fails on lb1`. */
   readonly cause: string;
-  /** Where the group is afterwards; the same node, or none. */
+  /**
+   * The node that runs the group before the failure. `to` is the node afterwards, or undefined if no node can run it.
+   */
   readonly from: string;
   readonly to: string | undefined;
 }
@@ -28,7 +30,7 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
   'ocf:pacemaker:ping': 'bfd',
 };
 
-/** What each group does if its node fails, or a check on it. */
+/** Computes where each group moves if its active node fails, or if a check fails on that node. */
 function failoversOf(plan: Plan): Failover[] {
   const { locations, setting, byId } = contentsOf(plan);
   const following = new Set(plan.followed?.map(({ group }) => group));
@@ -40,7 +42,7 @@ function failoversOf(plan: Plan): Failover[] {
     );
     const watching = [...watched].flatMap((name) => setting.get(name) ?? []);
     const group = byId.get(id);
-    // A part of the plan is enough, and the time grows with the plan, not with its square.
+    // Model each group with only its own resources, so that the total time grows linearly with the plan.
     const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
     return failoversOfGroup({ ...part, instances: [], colocations: [] }, id, watching);
   });
@@ -70,7 +72,7 @@ function failoversOfGroup(plan: Plan, group: string, checks: readonly Primitive[
   ];
 }
 
-/** What the model knows a check by. */
+/** Returns the tracked object that represents a check resource in the placement model. */
 function trackedBy({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind = attributes['interface'] === undefined ? entryIn(kinds, agent) : 'interface';
   if (!kind) return undefined;
@@ -80,7 +82,7 @@ function trackedBy({ agent, attributes, origin }: Primitive): TrackedObject | un
   return { kind, name, weight: 0, reverse: false, from };
 }
 
-/** Failures after which a group is elsewhere than before the change. */
+/** Describes the failures after which a group ends up on a different node than before the change. */
 function changedFailovers(before: Plan, after: Plan): string[] {
   const keyOf = ({ group, cause }: Failover) => `${group} ${cause}`;
   const formerOnes = new Map(failoversOf(before).map((failover) => [keyOf(failover), failover]));
@@ -97,10 +99,13 @@ function resultOf({ from, to }: Failover, isPast = false): string {
   return `${isPast ? 'moved' : 'moves'} to ${to}`;
 }
 
-/** A reviewer reads no more of them. */
+/** The maximum number of sentences in the summary, which keeps it short enough for a review. */
 const mostSentences = 10;
 
-/** What the changes mean for the cluster besides the addresses, in at most ten plain sentences; what stays the same is said last. */
+/**
+ * Summarises the changes to the cluster in at most ten sentences. Things that stay the same come last, and VIPs are
+ * described separately.
+ */
 export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
   const former = withLaterNames(before, after);
@@ -130,7 +135,7 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
   return shown.map(visibleLine);
 }
 
-/** New lines of the configurations that are not translated as they are, with the reason. */
+/** Describes new directives that are not translated exactly, each with the reason. */
 export function lossesOf(before: Plan, after: Plan): string[] {
   const inWords = ({ path, fate, reason }: Fate) =>
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
@@ -147,12 +152,12 @@ export function lossesOf(before: Plan, after: Plan): string[] {
 const mostLosses = 3;
 const lossy: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
 
-/** Names that only one side has. */
+/** Returns the names in the first list that the second list lacks. */
 function onlyIn(some: readonly string[], others: readonly string[]): string[] {
   return some.filter((name) => !others.includes(name));
 }
 
-/** A sentence about several things, or none. */
+/** Returns a sentence about the names in singular or plural, or no sentence if the list is empty. */
 function ifAny(names: readonly string[], singular: string, several: string): string[] {
   return names.length === 0 ? [] : [`${listOf(names)} ${names.length === 1 ? singular : several}.`];
 }
@@ -166,7 +171,7 @@ function changedNodes(before: Plan, after: Plan): string[] {
   ];
 }
 
-/** Nodes that only the file of another one mentions. */
+/** Describes the nodes that are only assumed, because no file was given for them. */
 function assumedNodes({ nodes }: Plan): string[] {
   const assumed = nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const why =
@@ -183,7 +188,7 @@ function changedNames(before: Plan, after: Plan): string[] {
   });
 }
 
-/** What stays is said of their addresses. */
+/** Describes new groups, and changes to a group's active node, priorities or preemption. */
 function changedGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
   return after.instances.flatMap((now) => {
@@ -212,7 +217,10 @@ function holderInWords(now: PlanInstance, holder?: string, old?: string): string
   return `${now.group} now prefers ${holder}, but does not fail back to it automatically.`;
 }
 
-/** @param staysOn the node that has the group before and after */
+/**
+ * Describes the changed priorities of a group.
+ * @param staysOn the active node, if it is the same before and after the change
+ */
 function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
   const changed = now.nodes.flatMap(({ node, priority }) => {
     const earlier = former.nodes.find((ranked) => ranked.node === node)?.priority;
@@ -245,7 +253,10 @@ function changedChecks(before: Plan, after: Plan): string[] {
   ];
 }
 
-/** The commands show this score, which follows from the others. */
+/**
+ * Explains a changed score in the `-unreported` constraints. That score is derived from the others, and would puzzle a
+ * reader of the changed commands.
+ */
 function firstReports(before: Plan, after: Plan): string[] {
   const scoresOf = ({ constraints }: Plan) =>
     new Map(
@@ -272,10 +283,10 @@ function changedSettings(before: Plan, after: Plan): string[] {
 
 const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
 
-/** Parameters of an address that the line about it names. */
+/** The parameters of a VIP resource whose changes the line about that VIP already describes. */
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
-/** Resources, files and steps that no other sentence is about. */
+/** Lists changed resources, files and manual steps that no other sentence covers. */
 function otherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const told = new Set(
     [before, after].flatMap((plan) => [

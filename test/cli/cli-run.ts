@@ -13,14 +13,14 @@ interface CliRun {
 }
 
 interface CliWorld {
-  /** An error is thrown when it is read. */
+  /** The text on standard input, or an error that is thrown when standard input is read. */
   readonly stdin?: string | Error;
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly terminal?: boolean;
 }
 
-/** Runs kp2pcm in this process, as a shell would have started it. */
+/** Runs kp2pcm inside the test process, with captured output streams. */
 async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: string }): Promise<CliRun> {
   const written = { stdout: '', stderr: '' };
   const sink = (name: keyof typeof written) => ({
@@ -46,15 +46,15 @@ async function runInProcess(argv: readonly string[], world: CliWorld & { cwd: st
 }
 
 export interface Workplace {
-  /** Absolute path of a name in the folder. */
+  /** Returns the absolute path of a name in the test directory. */
   path(...names: string[]): string;
-  /** Writes files, with their folders. */
+  /** Writes files into the test directory, creating subdirectories as needed. */
   write(files: Readonly<Record<string, string>>): void;
-  /** Runs kp2pcm in the folder. */
+  /** Runs kp2pcm in the test directory. */
   kp2pcm(argv: readonly string[], world?: CliWorld): Promise<CliRun>;
 }
 
-/** A folder of its own for each test of a file. */
+/** Gives each test in a file its own temporary directory. */
 export function useWorkplace(): Workplace {
   let root = '';
   beforeEach(() => {
@@ -74,7 +74,7 @@ export function useWorkplace(): Workplace {
   };
 }
 
-/** A small configuration of one node. */
+/** Returns a small keepalived.conf for one node. */
 export function configuration(priority: number, more = ''): string {
   return `vrrp_instance VI_1 {
     state BACKUP

@@ -17,7 +17,7 @@ const at = (file: string, line: number, column: number, endColumn: number) => ({
   endColumn,
 });
 
-/** A diagnostic with everything that one can have. */
+/** A diagnostic in which every optional field is set. */
 export const misspelt: Diagnostic = {
   code: 'KP101',
   severity: 'warning',
@@ -36,7 +36,7 @@ export const plain: Diagnostic = {
   notes: [],
 };
 
-/** The same finding, with a number in it. */
+/** Returns many numbered diagnostics with the same code. */
 export function flood(count: number, severity: Diagnostic['severity']): Diagnostic[] {
   return Array.from({ length: count }, (_, index) => ({
     code: 'KP105',

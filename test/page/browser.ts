@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import puppeteer, { type Browser, type ElementHandle, type Page } from 'puppeteer-core';
 import { buildPage } from '../../build/build-page.mjs';
 
-/** The page in Debian's Chromium, as somebody uses it who sees its words. */
+/** The page in Chromium. Tests operate it by its visible text, as a user would. */
 export class OpenPage {
-  /** Everything that it asked for, but itself. */
+  /** The URLs that the page has requested, apart from the page itself. */
   readonly requests: string[] = [];
   readonly errors: string[] = [];
   readonly page: Page;
@@ -21,7 +21,7 @@ export class OpenPage {
     page.on('console', (message) => this.errors.push(message.text()));
   }
 
-  /** By its role and its name, as a screen reader says it; in a section, if another one has the same. */
+  /** Finds an element by its ARIA role and name. `section` narrows the search if the name occurs more than once. */
   async find(role: string, name: string, section?: string): Promise<ElementHandle> {
     const place = section === undefined ? this.page : await this.find('region', section);
     const found = await place.waitForSelector(`aria/${name}[role="${role}"]`);
@@ -33,7 +33,7 @@ export class OpenPage {
     await (await this.find(role, name, section)).click();
   }
 
-  /** Waits until the page says it. */
+  /** Waits until the page contains the text. */
   async says(text: string): Promise<void> {
     await this.page.waitForFunction((wanted) => (document.body.textContent ?? '').includes(wanted), {}, text);
   }
@@ -50,14 +50,14 @@ export class OpenPage {
 }
 
 export interface PageBrowser {
-  /** The page as built. */
+  /** The HTML of the built page. */
   readonly html: string;
   readonly folder: string;
   open(file?: string): Promise<OpenPage>;
   close(): Promise<void>;
 }
 
-/** Builds the page, and starts a browser that finds no other machine. */
+/** Builds the page, and starts a browser that cannot resolve any host name. */
 export async function startBrowser(): Promise<PageBrowser> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-page-'));
   await buildPage(folder);

@@ -1,6 +1,6 @@
 /**
- * Part of npm run bench: how long the page takes to show a typed change, for the sample pair and for 200 addresses. From the
- * event of the key until the picture of the cluster has the new address.
+ * Measures the time from a keystroke until the page shows the changed VIP, for the sample pair and for 200 VIPs. This
+ * script is part of `npm run bench`.
  */
 import { readFileSync } from 'node:fs';
 import { startBrowser } from './browser.ts';

@@ -1,7 +1,7 @@
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** A node with an instance and its preempt_delay. */
+/** Returns the configuration of a node whose instance has preempt_delay by default. */
 export const node = (priority: number, lines = 'preempt_delay 60', before = '') =>
   vrrpInstance({ before, priority, lines, addresses: ['192.0.2.50/24', '192.0.2.51/24'] });
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs the project's own verification on the Pacemaker of Debian releases, each in a root that debootstrap makes:
+# Runs `kp2pcm verify` against the Pacemaker of several Debian releases, each in a chroot that debootstrap creates:
 #   on-debian.sh [RELEASE…] [-- FIXTURE|FOLDER…]
-# Without a release: bullseye bookworm trixie. What follows -- goes to npm run verify:fixtures, which takes all fixtures
-# without it; SCENARIOS (a number) is for that, too. All of it takes more than an hour.
-# As root, with debootstrap and a mirror (MIRROR, default: http://deb.debian.org/debian). The roots stay in ROOTS
-# (default: /var/tmp/kp2pcm-roots) and are used again. Node of this machine runs kp2pcm; the root's programs answer it.
+# The default releases are bullseye, bookworm and trixie. The arguments after -- and the variable SCENARIOS are passed to
+# npm run verify:fixtures. Verifying all fixtures on all releases takes more than an hour.
+# The script needs root, debootstrap and a mirror (MIRROR, default: http://deb.debian.org/debian). The chroots are kept
+# in ROOTS (default: /var/tmp/kp2pcm-roots) and reused. kp2pcm runs on the host, and Pacemaker's programs in the chroot.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -28,7 +28,8 @@ make_root() { # RELEASE
   DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -q -y --no-install-recommends pacemaker-cli-utils
 }
 
-# Small programs of the same names that ask the root's. The folder for temporary files is the same inside and outside.
+# Creates wrappers for crm_simulate and crm_verify that run them in the chroot. The directory for temporary files is
+# mounted at the same path inside the chroot.
 make_stubs() { # RELEASE FOLDER
   local name
   mkdir -p "$2/bin" "$ROOTS/$1$2/files"
@@ -40,7 +41,7 @@ make_stubs() { # RELEASE FOLDER
   mount --bind "$2/files" "$ROOTS/$1$2/files"
 }
 
-# Also when it is interrupted.
+# Removes the temporary directory of the current release. This also runs if the script is interrupted.
 clean_up() {
   if [[ -z $folder ]]; then return 0; fi
   umount "$ROOTS/$release$folder/files"

@@ -3,7 +3,10 @@ import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
 import { clusterSubject, playScenarios, unannounced } from './play.ts';
 
-/** Lets crm_simulate play random clusters; a difference that nothing announces is thrown with the files that show it. */
+/**
+ * Verifies random clusters with crm_simulate. An unannounced difference fails the test, and the error includes the
+ * configurations.
+ */
 export async function expectAnnounced(
   clusters: fc.Arbitrary<SmallCluster>,
   options: { readonly numRuns: number; readonly seed: number },
@@ -15,6 +18,6 @@ export async function expectAnnounced(
     const texts = Object.entries(textsOf(small)).map(([node, text]) => `# ${node}.conf\n${text}`);
     if (told !== '') throw new Error([told, ...texts].join('\n'));
   });
-  // A failure is reported with the smallest cluster that is found in this time.
+  // fast-check reports the smallest failing cluster that it finds within the time limit.
   await fc.assert(property, { ...options, interruptAfterTimeLimit: 240_000, markInterruptAsFailure: true });
 }

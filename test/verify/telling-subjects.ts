@@ -4,8 +4,8 @@ import type { VerificationSubject } from '../../src/verify/compare.ts';
 export type NamedSubject = readonly [name: string, subject: VerificationSubject];
 
 /**
- * Those that show Pacemaker something that none before them does: a kind of constraint, of tracked object, of holder that
- * stays. KP2PCM_ALL=yes in the environment takes all.
+ * Selects a small set of clusters that together cover every kind of constraint, tracked object and preemption. With
+ * KP2PCM_ALL=yes, all clusters are selected.
  */
 export function tellingSubjects(subjects: readonly NamedSubject[]): readonly NamedSubject[] {
   if (process.env['KP2PCM_ALL'] === 'yes') return subjects;

@@ -1,7 +1,8 @@
 /**
- * npm run verify:fixtures [-- FIXTURE|FOLDER…]: `kp2pcm verify` over all fixtures of the project, or over
- * those that begin so (`pairs/`), or over folders of which each holds the configurations of a cluster. SCENARIOS in
- * the environment is how many. Each is verified with both profiles, or with the one in AGENTS. Ends with 1 if a difference is not announced.
+ * npm run verify:fixtures [-- FIXTURE|FOLDER…]
+ * Runs `kp2pcm verify` on all fixtures, on the fixtures with a given prefix (`pairs/`), or on directories that each
+ * hold the configurations of a cluster. SCENARIOS sets the number of scenarios. Both profiles are verified unless
+ * AGENTS names one. The exit code is 1 if a difference is not announced.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

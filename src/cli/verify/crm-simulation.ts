@@ -27,24 +27,24 @@ import {
   withReturned,
 } from '../../verify/simulated-cib.ts';
 
-/** A program ended with an error; the message has its last lines. */
+/** Thrown if an external program exits with an error. The message contains its output. */
 export class ProgramFailed extends Error {}
-/** A program is not installed. */
+/** Thrown if an external program is not installed. */
 export class ProgramMissing extends ProgramFailed {}
 
-/** Runs a program and gives what it wrote to its standard output. */
+/** Runs a program and returns its standard output. */
 export type RunProgram = (program: string, words: readonly string[]) => Promise<string>;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The environment of the programs that `verify` runs. */
+/** Returns the environment for the programs that `verify` runs. */
 function programEnvironment(env: Environment): Environment {
-  // crm_simulate is in sbin, which is not in every user's path: next to each bin.
+  // crm_simulate is installed in sbin, which not every user has in PATH. So each bin directory gets its sbin added.
   const path = (env['PATH'] ?? '/usr/bin:/bin').split(':');
   const beside = path.flatMap((directory) =>
     directory.endsWith('/bin') ? directory.replace(/bin$/, 'sbin') : [],
   );
-  // Messages in English.
+  // LC_ALL=C keeps the output of the programs in English, so that it can be parsed.
   return { ...env, LC_ALL: 'C', PATH: [...path, ...beside].join(':') };
 }
 
@@ -52,7 +52,7 @@ function programEnvironment(env: Environment): Environment {
 // biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
 const childProcess = () => import('child_process');
 
-/** How this process runs programs. */
+/** Returns a function that runs external programs with the given environment. */
 export function programRunner(env: Environment): RunProgram {
   const environment = programEnvironment(env);
   return async (program, words) => {
@@ -70,17 +70,17 @@ export function programRunner(env: Environment): RunProgram {
   };
 }
 
-/** Groups that are simulated together, and the node attributes that their places depend on. */
+/** Resource groups that are simulated together, and the node attributes on which their placement depends. */
 interface SimulatedPart {
   readonly plan: Plan;
   readonly watched: readonly WatchedAttribute[];
-  /** The states that have been simulated, by what the scheduler was told. */
+  /** A cache of the simulated states, keyed by the input of the scheduler. */
   readonly states: Map<string, Promise<PartState>>;
 }
 
 interface PartState extends Pick<PacemakerState, 'placements'> {
   readonly part: SimulatedPart;
-  /** The CIB with its status. */
+  /** The path of the CIB file that holds this state. */
   readonly file: string;
 }
 
@@ -88,20 +88,21 @@ interface SimulatedState extends PacemakerState {
   readonly parts: readonly PartState[];
 }
 
-/** What has happened since the state before. */
+/** The change from the previous state that the scheduler has to process. */
 interface Change {
   readonly quorate: boolean;
-  /** Options of crm_simulate that let a node fail or leave. */
+  /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly injected?: readonly string[];
-  /** A node that has just started, and whose agents have not reported. */
+  /** A node that has just started, and whose checks have not reported yet. */
   readonly silent?: string;
-  /** Nodes whose agents report. */
+  /** The nodes whose attributes are updated. */
   readonly told?: readonly string[];
 }
 
 /**
- * cib.xml as migrate.sh would load it into this version of Pacemaker. From 3.0.2 on crm_verify fails on the old name of the
- * property of fencing. The comments go, since they quote the configuration, and the simulation finds elements by their text.
+ * Adapts cib.xml to a Pacemaker version, as migrate.sh would. From 3.0.2 on, crm_verify rejects the old name of the
+ * fencing property.
+ * Comments are removed, because they quote the configuration and could confuse the text searches of the simulation.
  */
 export function cibFor(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
@@ -110,9 +111,9 @@ export function cibFor(version: string, cib: string): string {
 }
 
 /**
- * A cluster in crm_simulate: CIB files whose status the scheduler carries on from state to state. Nothing runs but the
- * scheduler: neither agents nor root are needed. A state that was reached before is not simulated again. After the first
- * start, groups that do not depend on each other have CIB files of their own.
+ * Simulates a cluster with crm_simulate, passing the status from one CIB file to the next. Only the scheduler runs, so
+ * neither resource agents nor root are needed.
+ * Each state is simulated only once. After the first start, independent groups get separate CIB files.
  */
 export class CrmSimulation implements Scheduler {
   private readonly place: { readonly run: RunProgram; readonly directory: string };
@@ -123,8 +124,8 @@ export class CrmSimulation implements Scheduler {
   private fileCount = 0;
 
   /**
-   * @param cib the configuration; its nodes and its status are replaced
-   * @param place how programs are run, and where files may lie
+   * @param cib the cluster configuration, whose nodes and status are replaced
+   * @param place the function that runs programs, and the directory for temporary files
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
@@ -149,7 +150,7 @@ export class CrmSimulation implements Scheduler {
       const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
       return { ...(await this.simulate(withNodes(cib, reported), plan)), early };
     };
-    // Without the schema, against which the file is checked once before, a run takes less than half the time.
+    // Turning schema validation off halves the run time. crm_verify has already validated the file.
     const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
     const { file, placements, early } = await begin(unchecked).catch((error: unknown) => {
       if (!(error instanceof ProgramFailed)) throw error;
@@ -182,7 +183,7 @@ export class CrmSimulation implements Scheduler {
     { quorate }: { quorate: boolean },
   ): Promise<PacemakerState> {
     const conditions = this.running.after(before, event);
-    // What changes on a node that is down shows when it is back.
+    // A change on a node that is down has no effect until the node returns.
     if ('object' in event && conditions.away.has(event.node) && quorate) {
       const { early: _, ...same } = before;
       return { ...same, conditions };
@@ -198,7 +199,10 @@ export class CrmSimulation implements Scheduler {
     return this.withServices(await this.settled(from, conditions, { quorate, ...change }), quorate);
   }
 
-  /** What starts and stops with the groups changes checks, and perhaps the places of the groups. */
+  /**
+   * Simulates again until the state is stable. Services that move with a group change check results, which can move
+   * groups in turn.
+   */
   private async withServices(
     state: SimulatedState,
     quorate = true,
@@ -216,14 +220,14 @@ export class CrmSimulation implements Scheduler {
     change: Change,
   ): Promise<SimulatedState> {
     const parts: PartState[] = [];
-    // One after the other, because the caller already runs one scenario per processor.
+    // The parts are simulated sequentially, because the caller already runs one scenario per processor.
     for (const state of before.parts) parts.push(await this.settlePart(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
   }
 
   /**
-   * What the scheduler makes of a change. It depends on where the groups were and on what it is told: other conditions of which
-   * it is told the same are the same state to it, whatever led there.
+   * Simulates one change for one part of the cluster. The result depends only on the previous placements and on the
+   * scheduler's input, so it is cached under those.
    */
   private settlePart(
     { part, file: from, placements }: PartState,
@@ -256,9 +260,10 @@ export class CrmSimulation implements Scheduler {
     return file;
   }
 
-  /** Lets the scheduler do what it wants to with a CIB, and writes what comes of it into a new file. */
+  /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async simulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // 2.1.5 does not undo a have-quorum="0" of the file by the option alone.
+    // Pacemaker 2.1.5 does not let --quorum override have-quorum="0" in the file, so the attribute is set only when
+    // quorum is lost.
     const file = this.writeStateFile(quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
