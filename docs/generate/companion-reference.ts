@@ -9,8 +9,8 @@ export function companionBlocks(): Blocks {
     `\`${kind}\``,
     `\`${agent}\``,
     what,
-    listOf(needs),
-    listOf(Object.entries(presets).map(([name, value]) => `${name}=${value}`)),
+    formatCodeList(needs),
+    formatCodeList(Object.entries(presets).map(([name, value]) => `${name}=${value}`)),
   ]);
   const heads = ['Kind', 'Agent', 'For', 'Needs', 'Presets'];
   return {
@@ -19,6 +19,6 @@ export function companionBlocks(): Blocks {
   };
 }
 
-function listOf(words: readonly string[]): string {
+function formatCodeList(words: readonly string[]): string {
   return words.map((word) => `\`${word}\``).join(' ') || '–';
 }

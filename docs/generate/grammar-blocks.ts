@@ -5,30 +5,34 @@ import { readNode } from '../../grammar/reader/read-node.ts';
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import type { Blocks } from './marked-blocks.ts';
 
-/** The generated parts of grammar/README.md: the stages on one small text, and the grammar itself. */
+/** Returns the generated parts of grammar/README.md: the result of each stage for a small example, and the grammar as EBNF. */
 export function grammarBlocks(text: string, line: string): Blocks {
   const { value, diagnostics } = read(text);
   const { tokens } = createLexer(false).tokenize(value.logical.text);
   const ast = parse(value.logical).value;
   const used = value.readerLines.map(
     ({ kind, label, effective, span }) =>
-      `${placeInWords(span)}  ${kind} ${label}${effective ? '' : ', which does not hold'}`,
+      `${formatSpan(span)}  ${kind} ${label}${effective ? '' : ', which does not hold'}`,
   );
-  const said = diagnostics.map(({ severity, code, summary, at }) => {
-    const place = at ? `${placeInWords(at)}  ` : '';
+  const messages = diagnostics.map(({ severity, code, summary, at }) => {
+    const place = at ? `${formatSpan(at)}  ` : '';
     return `${place}${severity}[${code}]: ${summary}`;
   });
   return {
-    line: fenced(line),
-    'line-logical': fenced(read(line).value.logical.text),
-    input: fenced(text),
-    logical: fenced(value.logical.text),
-    'reader-lines': fenced([...used, ...said].join('\n')),
-    tokens: fenced(
-      lines(tokens.map(({ tokenType, image }) => ({ name: tokenType.name, ends: image.endsWith('\n') }))),
+    line: toCodeBlock(line),
+    'line-logical': toCodeBlock(read(line).value.logical.text),
+    input: toCodeBlock(text),
+    logical: toCodeBlock(value.logical.text),
+    'reader-lines': toCodeBlock([...used, ...messages].join('\n')),
+    tokens: toCodeBlock(
+      joinTokenNames(
+        tokens.map(({ tokenType, image }) => ({ name: tokenType.name, ends: image.endsWith('\n') })),
+      ),
     ),
-    ast: fenced(ast.statements.flatMap((statement) => statementLines(statement, '')).join('\n')),
-    ebnf: fenced(new KeepalivedParser(false).getSerializedGastProductions().map(ruleInWords).join('\n')),
+    ast: toCodeBlock(ast.statements.flatMap((statement) => statementLines(statement, '')).join('\n')),
+    ebnf: toCodeBlock(
+      new KeepalivedParser(false).getSerializedGastProductions().map(formatProduction).join('\n'),
+    ),
   };
 }
 
@@ -40,56 +44,56 @@ function read(text: string) {
   return readNode({ path: 'lb1.conf', configId: 'lb1', files });
 }
 
-function fenced(text: string): string {
+function toCodeBlock(text: string): string {
   return `\`\`\`\n${text.trimEnd()}\n\`\`\``;
 }
 
-/** The names of tokens, a line for each line of the logical text. */
-function lines(tokens: readonly { readonly name: string; readonly ends: boolean }[]): string {
+/** Joins token names, with one line of output for each line of the logical text. */
+function joinTokenNames(tokens: readonly { readonly name: string; readonly ends: boolean }[]): string {
   return tokens.map(({ name, ends }) => `${name}${ends ? '\n' : ' '}`).join('');
 }
 
-function placeInWords({ line, column, endColumn }: Span): string {
+function formatSpan({ line, column, endColumn }: Span): string {
   return `${line}:${column}-${endColumn - 1}`;
 }
 
 function statementLines(statement: Statement, indent: string): string[] {
   if (statement.kind !== 'directive') return [`${indent}${statement.kind}`];
   const words = statement.words.map(({ value, quoted, span }) => {
-    return `${quoted ? JSON.stringify(value) : value}@${placeInWords(span)}`;
+    return `${quoted ? JSON.stringify(value) : value}@${formatSpan(span)}`;
   });
   const inside = (statement.block?.statements ?? []).flatMap((child) => statementLines(child, `${indent}  `));
   return [`${indent}directive ${words.join(' ')}`, ...inside];
 }
 
-/** A production of the parser as a line of EBNF. */
-function ruleInWords(rule: ISerializedGast & { readonly name?: string }): string {
-  return `${rule.name} = ${sequence(partsOf(rule))} ;`;
+/** Returns a production of the parser as a line of EBNF. */
+function formatProduction(rule: ISerializedGast & { readonly name?: string }): string {
+  return `${rule.name} = ${formatSequence(partsOf(rule))} ;`;
 }
 
 function partsOf({ definition }: ISerializedGast): readonly ISerializedGast[] {
   return definition ?? [];
 }
 
-function sequence(parts: readonly ISerializedGast[]): string {
-  return parts.map(partInWords).join(' ');
+function formatSequence(parts: readonly ISerializedGast[]): string {
+  return parts.map(formatGrammarPart).join(' ');
 }
 
-function partInWords(part: ISerializedGast & { readonly name?: string }): string {
+function formatGrammarPart(part: ISerializedGast & { readonly name?: string }): string {
   switch (part.type) {
     case 'NonTerminal':
     case 'Terminal':
       return part.name ?? '';
     case 'Option':
-      return `[ ${sequence(partsOf(part))} ]`;
+      return `[ ${formatSequence(partsOf(part))} ]`;
     case 'Repetition':
-      return `{ ${sequence(partsOf(part))} }`;
+      return `{ ${formatSequence(partsOf(part))} }`;
     case 'RepetitionMandatory':
-      return `${sequence(partsOf(part))} { ${sequence(partsOf(part))} }`;
+      return `${formatSequence(partsOf(part))} { ${formatSequence(partsOf(part))} }`;
     case 'Alternation':
-      return `( ${partsOf(part).map(partInWords).join(' | ')} )`;
+      return `( ${partsOf(part).map(formatGrammarPart).join(' | ')} )`;
     case 'Alternative':
-      return sequence(partsOf(part));
+      return formatSequence(partsOf(part));
     default:
       throw new RangeError(`no EBNF for ${part.type}`);
   }

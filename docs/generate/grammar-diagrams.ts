@@ -4,11 +4,11 @@ import { KeepalivedParser } from '../../grammar/parse.ts';
 
 type Part = ISerializedGast & { readonly name?: string };
 
-/** The rules of the parser by their names, each as a railroad diagram in SVG. */
+/** Returns a railroad diagram in SVG for each rule of the parser, by rule name. */
 export function grammarDiagrams(): ReadonlyMap<string, string> {
   const rules: readonly Part[] = new KeepalivedParser(false).getSerializedGastProductions();
   return new Map(
-    rules.map((rule) => [rule.name ?? '', asFile(rule.name ?? '', railroad.Diagram(...itemsOf(rule)))]),
+    rules.map((rule) => [rule.name ?? '', toSvgFile(rule.name ?? '', railroad.Diagram(...itemsOf(rule)))]),
   );
 }
 
@@ -38,14 +38,14 @@ function itemOf(part: Part): Item {
   }
 }
 
-/** Legible on a light page and on a dark one. */
+/** The style of the diagrams. Its colours are legible on both light and dark pages. */
 const style = `svg { background: #fff }
 path { stroke: #555; stroke-width: 2; fill: none }
 rect { stroke: #555; stroke-width: 2; fill: #eef4fb }
 text { font: 14px monospace; text-anchor: middle; fill: #111 }`;
 
-/** As a file of its own an SVG needs its namespace, and brings its style along. */
-function asFile(name: string, diagram: Item): string {
+/** Returns a diagram as a standalone SVG file, with the XML namespace and the style included. */
+function toSvgFile(name: string, diagram: Item): string {
   const svg = diagram.toString().replace('<svg ', '<svg xmlns="http://www.w3.org/2000/svg" ');
   const head = `<title>${name}</title>\n<style>\n${style}\n</style>`;
   return `${svg.replace(/>/, `>\n${head}`).trim()}\n`;

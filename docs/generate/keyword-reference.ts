@@ -18,14 +18,14 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { defaultOutcomeOf, listPossibleOutcomes } from '../../src/mapping/default-outcomes/index.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
-/** The tables of docs/keywords.md: one for each block, in the order of the language's own, and one for each kind of entry. */
+/** Returns the tables of docs/keywords.md: one for each block, in the order of the grammar, and one for each kind of list entry. */
 export function keywordBlocks(): Blocks {
   const all = placedKeywords();
   const blocks = all.filter(({ spec }) => spec.children !== undefined);
   const sections = blocks.map(({ path, spec }) =>
     [
       `### ${path.join('/')}`,
-      `${escaped(spec.meaning)}${notesOf(spec)}`,
+      `${escapeMarkdown(spec.meaning)}${notesOf(spec)}`,
       keywordTable(spec.children ?? [], path),
     ].join('\n\n'),
   );
@@ -40,7 +40,7 @@ export function keywordBlocks(): Blocks {
   };
 }
 
-/** As GitHub makes anchors of headings. */
+/** Returns a Markdown link to a heading of the same page, with the anchor that GitHub generates. */
 function linkTo(heading: string): string {
   return `[${heading}](#${heading.toLowerCase().replaceAll('/', '')})`;
 }
@@ -48,80 +48,80 @@ function linkTo(heading: string): string {
 function keywordTable(table: DirectiveTable, block: readonly string[]): string {
   const rows = table.map((spec) => [
     `\`${shapeInWords(spec)}\``,
-    escaped(rangeInWords(spec) ?? ''),
-    escaped(spec.default ?? ''),
-    releases(spec),
-    `${escaped(spec.meaning)}${spellingOf(spec)}${oddRepeat(spec)}${missing(spec)}${weightsOf(spec)}${spec.children ? '' : notesOf(spec)}`,
+    escapeMarkdown(rangeInWords(spec) ?? ''),
+    escapeMarkdown(spec.default ?? ''),
+    describeReleases(spec),
+    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${describeMissingValue(spec)}${describeWeights(spec)}${spec.children ? '' : notesOf(spec)}`,
     outcomeCell([...block, spec.keyword]),
   ]);
   return markdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);
 }
 
-function releases({ since, until }: DirectiveSpec): string {
+function describeReleases({ since, until }: DirectiveSpec): string {
   const first = since.replace('<=', '≤ ').replace('>', '> ');
   return until === undefined ? first : `${first}, until ${until}`;
 }
 
-function spellingOf({ aliasOf, deprecated, meaning }: DirectiveSpec): string {
+function describeAlias({ aliasOf, deprecated, meaning }: DirectiveSpec): string {
   const same = aliasOf === undefined || meaning.includes(aliasOf) ? '' : ` The same as \`${aliasOf}\`.`;
   return deprecated ? `${same} *Deprecated.*` : same;
 }
 
-/** The usual, that the last of several counts, is said once at the head of the document. */
-function oddRepeat({ body, repeat }: DirectiveSpec): string {
+/** Returns a remark if a repeated keyword does not follow the general rule, which the top of the page states. */
+function describeRepetition({ body, repeat }: DirectiveSpec): string {
   if (repeat === (body === 'nothing' ? 'last-wins' : 'adds-up')) return '';
-  return repeat === 'first-wins' ? ' *The first counts.*' : ' *The last counts.*';
+  return repeat === 'first-wins' ? ' *The first one is used.*' : ' *The last one is used.*';
 }
 
-/** The usual, that Keepalived exits, too. */
-function missing(spec: DirectiveSpec): string {
+/** Returns a remark if Keepalived ignores the keyword without its value. For most keywords it exits instead. */
+function describeMissingValue(spec: DirectiveSpec): string {
   const ignored = spec.body === 'nothing' && spec.minArgs === 0 && missingWordInWords(spec) !== undefined;
   return ignored ? ' *Ignored without a value.*' : '';
 }
 
-function weightsOf({ keyword, entry }: DirectiveSpec): string {
+function describeWeights({ keyword, entry }: DirectiveSpec): string {
   if (entry !== 'track' || !isTrackKeyword(keyword)) return '';
   const { min, max } = trackWeights[keyword];
   return ` Weights are ${min}..${max}.`;
 }
 
 function notesOf({ notes }: DirectiveSpec): string {
-  return notes === undefined ? '' : ` ${sentence(notes)}`;
+  return notes === undefined ? '' : ` ${toSentence(notes)}`;
 }
 
-/** Keywords and options keep their small letters. */
-function sentence(text: string): string {
+/** Turns a text into a sentence. A keyword or an option at its beginning stays in lower case. */
+function toSentence(text: string): string {
   const begun = /^[a-z]+(?: |$)/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
-  return `${escaped(begun)}.`;
+  return `${escapeMarkdown(begun)}.`;
 }
 
 function entrySection(kind: EntryKind, shape: EntryShape, all: readonly PlacedKeyword[]): string {
   const lists = all.filter(({ spec }) => spec.entry === kind).map(({ path }) => `\`${path.join('/')}\``);
-  const rows = shape.tokens.map((token) => [`\`${token.shape}\``, escaped(tokenInWords(token))]);
+  const rows = shape.tokens.map((token) => [`\`${token.shape}\``, escapeMarkdown(tokenInWords(token))]);
   return [
     `### ${kind.charAt(0).toUpperCase()}${kind.slice(1).replaceAll('-', ' ')}`,
     `In ${lists.join(', ')}: \`${shape.form}\``,
     ...(rows.length > 0 ? [markdownTable(['Word', 'Meaning'], rows)] : []),
-    `Any other word ${shape.unknownWord}.${shape.notes === undefined ? '' : ` ${sentence(shape.notes)}`}`,
+    `Any other word ${shape.unknownWord}.${shape.notes === undefined ? '' : ` ${toSentence(shape.notes)}`}`,
   ].join('\n\n');
 }
 
-function escaped(text: string): string {
+function escapeMarkdown(text: string): string {
   return text.replace(/[<>*]/g, '\\$&');
 }
 
-/** How a keyword is translated, with the name of its note. */
+/** Returns the possible outcomes of a keyword, followed by the name of the note that explains them. */
 function outcomeCell(path: readonly string[]): string {
   return `${listPossibleOutcomes(path).join(', ')} (${noteName(noteOf(path))})`;
 }
 
-/** The reason and the workaround of an outcome. */
+/** Returns the note for a keyword, which has the reason and the workaround of its default outcome. */
 function noteOf(path: readonly string[]): string {
   const { reason, wayOut } = defaultOutcomeOf(path);
   return wayOut === undefined ? reason : `${reason} **Workaround:** ${wayOut}`;
 }
 
-/** The keywords of each note. It has the name of the first, so that one more changes no other row. */
+/** The keywords that share each note. A note is named after its first keyword, so that adding a note changes no other row. */
 const notes = groupedBy(
   placedKeywords().map(({ path }) => path),
   noteOf,
@@ -131,7 +131,7 @@ function noteName(note: string): string {
   return notes.get(note)?.[0]?.join('/') ?? '';
 }
 
-/** The notes of docs/keywords.md. */
+/** Returns the table of notes in docs/keywords.md. */
 function notesTable(): string {
   return markdownTable(
     ['Note', 'Reason'],

@@ -1,7 +1,7 @@
 import { lookUp, rootTable } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 
-/** The keywords of a fate's path; undefined if a name with a slash makes it ambiguous. */
+/** Returns the keywords in the path of an outcome, or undefined if a name with a slash makes the path ambiguous. */
 export function keywordsOf(path: string): string[] | undefined {
   const keywords: string[] = [];
   let table: DirectiveTable | undefined = rootTable;
@@ -10,7 +10,7 @@ export function keywordsOf(path: string): string[] | undefined {
     const spec: DirectiveSpec | undefined = lookUp(table, part.split(' ')[0] ?? '');
     if (!spec) return undefined;
     keywords.push(spec.keyword);
-    // What follows is an entry, which goes the way of its list.
+    // The rest of the path is an entry of a list, which counts under the keyword of that list.
     if (spec.body !== 'block') return keywords;
     table = spec.children;
   }

@@ -1,4 +1,4 @@
-/** The generated parts of a document by their name. */
+/** The generated parts of a document, by name. */
 export type Blocks = Readonly<Record<string, string>>;
 
 const marked = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -->$/gm;
@@ -6,7 +6,7 @@ const marked = /^<!-- generated: ([a-z-]+) -->\n[\s\S]*?^<!-- end of generated -
 /**
  * Puts generated text between the marks `<!-- generated: NAME -->` and `<!-- end of generated -->` of a document.
  *
- * @throws when a name has no text or a text no place: a document that is only half kept up is worse than none
+ * @throws if a mark has no text, or a text has no mark, because a part of the document would then become outdated unnoticed
  */
 export function fillMarkedBlocks(document: string, blocks: Blocks): string {
   const unused = new Set(Object.keys(blocks));
@@ -20,27 +20,27 @@ export function fillMarkedBlocks(document: string, blocks: Blocks): string {
   return filled;
 }
 
-/** A table in Markdown. */
+/** Returns a Markdown table with these headings and rows. */
 export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]) => `| ${cells.map(cell).join(' | ')} |`;
+  const line = (cells: readonly string[]) => `| ${cells.map(escapeCell).join(' | ')} |`;
   return [line(heads), `|${'---|'.repeat(heads.length)}`, ...rows.map(line)].join('\n');
 }
 
-function cell(text: string): string {
+function escapeCell(text: string): string {
   return text.replaceAll('|', '\\|').replaceAll('\n', ' ');
 }
 
-/** A value as a block of JSON, in which what is short takes one line. */
+/** Returns a Markdown code block with the value as JSON. Short objects and lists stay on one line. */
 export function jsonBlock(value: unknown): string {
-  return `\`\`\`json\n${inLines(value, '')}\n\`\`\``;
+  return `\`\`\`json\n${formatJson(value, '')}\n\`\`\``;
 }
 
-function inLines(value: unknown, indent: string): string {
+function formatJson(value: unknown, indent: string): string {
   const line = JSON.stringify(value, null, 1).replace(/\n */g, ' ');
   if (typeof value !== 'object' || value === null || indent.length + line.length <= 110) return line;
   const inner = `${indent}  `;
   if (Array.isArray(value))
-    return `[\n${value.map((item) => inner + inLines(item, inner)).join(',\n')}\n${indent}]`;
-  const fields = Object.entries(value).map(([key, field]) => `${inner}"${key}": ${inLines(field, inner)}`);
+    return `[\n${value.map((item) => inner + formatJson(item, inner)).join(',\n')}\n${indent}]`;
+  const fields = Object.entries(value).map(([key, field]) => `${inner}"${key}": ${formatJson(field, inner)}`);
   return `{\n${fields.join(',\n')}\n${indent}}`;
 }

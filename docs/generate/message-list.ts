@@ -1,6 +1,6 @@
 import type { Finding } from '../../grammar/source/diagnostic.ts';
 
-/** The part of docs/messages.md that the catalogue gives: a heading and an explanation for each code. */
+/** Returns the generated part of docs/messages.md, with a heading and an explanation for each message code. */
 export function messageList(catalogue: readonly Finding[]): string {
   return catalogue
     .map(

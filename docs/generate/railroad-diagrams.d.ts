@@ -1,4 +1,4 @@
-/** The part of the package that is used; it has no types of its own. */
+/** The package railroad-diagrams has no types, so this file declares the part that we use. */
 declare module 'railroad-diagrams' {
   interface Item {
     toString(): string;

@@ -4,13 +4,13 @@ import type { Origin, Plan } from '../../src/plan/plan.ts';
 import { keywordsOf } from './keywords-of.ts';
 import { type Blocks, markdownTable } from './marked-blocks.ts';
 
-/** The table of rules in docs/rules.md: what each says of itself, and what it has made in the given plans. */
+/** Returns the table of docs/rules.md. It has the description of each rule, and what the rule has created in the given plans. */
 export function ruleBlocks(plans: readonly Plan[]): Blocks {
-  return { rules: rulesTable(elementsIn(plans), handledIn(plans)) };
+  return { rules: renderRulesTable(collectCreatedElements(plans), collectHandledKeywords(plans)) };
 }
 
-/** Elements of plans by the name of the rule that makes them. */
-function elementsIn(plans: readonly Plan[]): ReadonlyMap<string, ReadonlySet<string>> {
+/** Returns the kinds of element that each rule has created in the plans, by rule name. */
+function collectCreatedElements(plans: readonly Plan[]): ReadonlyMap<string, ReadonlySet<string>> {
   const elements = new Map<string, Set<string>>();
   const add = ({ rule }: Origin, element: string) =>
     elements.set(rule, (elements.get(rule) ?? new Set()).add(element));
@@ -34,13 +34,13 @@ const constraintNames = {
   unreported: 'location rule',
 } as const;
 
-/** Rules with the keywords whose lines they have handled: `mail vrrp_instance/smtp_alert`. */
-function handledIn(plans: readonly Plan[]): ReadonlySet<string> {
+/** Returns each pair of a rule and a keyword that it has handled, such as `mail vrrp_instance/smtp_alert`. */
+function collectHandledKeywords(plans: readonly Plan[]): ReadonlySet<string> {
   const fates = plans.flatMap((plan) => plan.fates);
   return new Set(fates.map(({ rule, path }) => `${rule} ${keywordsOf(path)?.join('/')}`));
 }
 
-function rulesTable(
+function renderRulesTable(
   elements: ReadonlyMap<string, ReadonlySet<string>>,
   handled: ReadonlySet<string>,
 ): string {
@@ -48,12 +48,12 @@ function rulesTable(
   const rows = [...firstStageRules, ...secondStageRules].map(({ name, sentence }) => [
     `\`${name}\``,
     sentence,
-    [...(elements.get(name) ?? [])].sort().join(', ') || 'nothing of its own',
+    [...(elements.get(name) ?? [])].sort().join(', ') || 'no element of its own',
     paths
       .filter((path) => handled.has(`${name} ${path.join('/')}`))
       .map((path) => `\`${path.at(-1)}\``)
       .filter((word, index, all) => all.indexOf(word) === index)
-      .join(' ') || 'no single directive',
+      .join(' ') || 'no particular directive',
   ]);
-  return markdownTable(['Rule', 'Sentence', 'Creates', 'Directives'], rows);
+  return markdownTable(['Rule', 'What it does', 'Creates', 'Directives'], rows);
 }
