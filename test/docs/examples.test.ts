@@ -59,6 +59,15 @@ it('the README shows pcs commands that its configuration really becomes', async 
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
 });
 
+it('the README shows real lines of the plain migrate.sh', async () => {
+  writePair(firstPair);
+  const { stdout } = await workplace.kp2pcm(['--plain', 'lb1.conf', 'lb2.conf']);
+  const excerpt = findCodeBlocks('README.md', 'sh').find((block) => block.includes('kill_keepalived')) ?? '';
+  const parts = excerpt.split('…\n');
+  expect(parts).toHaveLength(2);
+  for (const part of parts) expect(stdout).toContain(part);
+});
+
 it('docs/migration.md shows the real output of the translation', async () => {
   writePair(firstPair);
   const { stdout, stderr } = await workplace.kp2pcm(translation);
