@@ -66,14 +66,14 @@ function commandPasswords(configurations: readonly NodeConfiguration[]): Diagnos
   const { words, span } = first.directive;
   return [
     report(pacemakerFindings.passwordInCommand, {
-      summary: `the command of ${words[0].value} has a password`,
+      summary: `the command of ${words[0].value} contains a password`,
       detail:
-        'It is in the generated files, for everybody who can read their repository, and in the cluster’s configuration, for the group haclient.',
+        'The password is in the generated files, where anyone with access to their repository can read it. It is also in the cluster configuration, which the group haclient can read.',
       at: span,
       notes: others
         .slice(0, shownLines)
-        .map(({ directive }) => ({ text: 'so has this one', at: directive.span })),
-      help: 'put the command into a script that only its user can read (chmod 700), and write the path of that script here',
+        .map(({ directive }) => ({ text: 'this command also contains a password', at: directive.span })),
+      help: 'move the command into a script that only its user can read (chmod 700), and write the path of that script here',
     }),
   ];
 }
@@ -206,10 +206,10 @@ function nothingHeld(cluster: FailoverCluster): Diagnostic {
   const [first] = cluster.groups;
   const at = first?.instances[0]?.members[0]?.configured.directive.directive.span;
   return report(pacemakerFindings.noAddresses, {
-    summary: 'no vrrp_instance has an address',
+    summary: 'no vrrp_instance has a VIP',
     detail: 'There is nothing for Pacemaker to run.',
     at,
-    help: 'check virtual_ipaddress: the messages above say which entries Keepalived drops',
+    help: 'check virtual_ipaddress; if Keepalived drops any of its entries, other messages list them',
   });
 }
 

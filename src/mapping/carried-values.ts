@@ -37,10 +37,10 @@ export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody)
           summary: `Pacemaker’s tools cannot store ${name} of ${id}`,
           detail:
             value === ''
-              ? 'pcs accepts no empty value.'
-              : 'The value has characters that they would change, or that break the configuration.',
+              ? 'pcs does not accept an empty value.'
+              : 'The value contains characters that these tools would change, or that would make the configuration invalid.',
           at: spanOfPlace(origin.from[0]),
-          help: 'write it without control characters, and without &, < or a double quote after a non-ASCII letter',
+          help: 'write the value without control characters, and without &, < or a double quote after a non-ASCII letter',
         }),
       ),
   );

@@ -138,7 +138,7 @@ export function reportManualStep(
   what: string,
   instruction: string,
   at: Span | undefined,
-  help = 'do it before the migration, or decide that it is not needed',
+  help = 'do this before the migration, or decide that you do not need it',
 ): Diagnostic {
   const summary = `${what} must be carried over manually`;
   return report(pacemakerFindings.byHand, { summary, detail: instruction, at, help });
@@ -231,19 +231,19 @@ export function formatNodeNames(
 
 /** The purpose of each kp2pcm agent, for the report and the scripts. */
 const purposes: Readonly<Record<AgentName, string>> = {
-  vip: 'agent for VIPs that move without downtime, or have options that IPaddr2 lacks',
-  address: 'the same agent, for addresses that IPaddr2 would not add as Keepalived does',
-  addresses: 'the same agent, for many addresses at once',
+  vip: 'agent for VIPs that move without downtime or have options that IPaddr2 lacks',
+  address: 'variant of the vip agent, for VIPs that IPaddr2 would add differently from Keepalived',
+  addresses: 'variant of the vip agent, for many VIPs in one resource',
   fifo: 'agent that creates the FIFOs for state changes',
-  'no-accept': 'agent that drops packets to addresses',
+  'no-accept': 'agent that drops packets to the VIPs (no_accept)',
   notify: 'agent that runs the notify scripts',
-  'preempt-delay': 'agent for preempt_delay: marks a node that waits',
+  'preempt-delay': 'agent that marks a node while it waits for preempt_delay',
   'promote-secondaries': 'agent that sets the sysctl promote_secondaries',
   'ip-route': 'agent that adds routes with all options',
   rule: 'agent that adds policy rules',
-  track: 'agent that runs a check at each monitor',
-  'track-file': 'the same agent, for tracked files',
-  'track-process': 'the same agent, for tracked processes',
+  track: 'agent that runs a track script at each monitor operation',
+  'track-file': 'variant of the track agent, for tracked files',
+  'track-process': 'variant of the track agent, for tracked processes',
   vmac: 'agent for interfaces with a virtual MAC address',
 };
 

@@ -44,14 +44,14 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
 
 export const scriptSecurity: Rule = {
   name: 'script-security',
-  sentence: 'enable_script_security is not needed where root runs nothing but programs of packages',
+  sentence: 'enable_script_security is not needed if root runs only programs from system packages',
   apply(context) {
     if (findNeededScripts(context).some(isCustomScriptRunAsRoot)) return {};
     return {
       outcomes: assignOutcome(
         context.cluster.configurations.flatMap((node) => findGlobalLines(node, 'enable_script_security')),
         'not-needed',
-        'Keepalived refused to run a script as root that other users can write: here root runs only programs of packages, or none.',
+        'Keepalived refused to run a script as root if other users could modify it. In this configuration, root runs no scripts other than programs from system packages.',
       ),
     };
   },

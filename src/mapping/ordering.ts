@@ -25,7 +25,7 @@ export function colocateWithClone(
   { form, vmacs, addresses }: MovingGroup,
 ): Required<Pick<Contribution, 'colocations' | 'orders'>> {
   const { resource: group, with: clone, origin } = colocation;
-  const why = `it leaves a node only after ${clone} has started on the next one`;
+  const why = `the group leaves a node only after ${clone} has started on the next node`;
   const first = [...vmacs, ...addresses][0];
   const order: Order = {
     id: `${group}-leaves-after-${clone}`,

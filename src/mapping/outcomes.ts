@@ -60,7 +60,7 @@ function settle(
 
 const bare = {
   fate: 'not-needed',
-  reason: 'It contains nothing that Keepalived uses, so it had no effect.',
+  reason: 'This block contains nothing that Keepalived uses, so it had no effect.',
 } as const;
 
 /** A block without entries: init scripts and templates write such blocks. A block with a name has an effect by its name. */
@@ -73,13 +73,13 @@ function isBare(
 }
 
 const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idle: string]> = {
-  definition: ['Replaced by its value wherever it is used.', 'Not used.'],
+  definition: ['The variable is replaced by its value wherever it is used.', 'The variable is not used.'],
   include: [
-    'The file is read at this place.',
+    'The included file is read at this point.',
     'Keepalived logs that there is no file to read and continues.',
   ],
-  condition: ['The line applies on this node.', 'The condition is true on none of the given nodes.'],
-  sequence: ['Read once for each of its values.', 'Keepalived reports the line and drops it.'],
+  condition: ['The line applies on this node.', 'The condition is not true on any of the given nodes.'],
+  sequence: ['The line is read once for each value of the sequence.', 'Keepalived logs an error and ignores the line.'],
 };
 
 function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate {

@@ -125,7 +125,7 @@ describe('the lines for systemd-networkd', () => {
     const [file, ...others] = filesOf(unsayable);
     expect(others).toEqual([]);
     expect(file).toMatchObject({ interface: 'eth0', isInPart: true });
-    const named = [...(file?.content.matchAll(/^# has no word in systemd.network\(5\): (.*)$/gm) ?? [])];
+    const named = [...(file?.content.matchAll(/^# systemd.network\(5\) cannot express: (.*)$/gm) ?? [])];
     expect(named.map(([, words]) => words)).toEqual([
       'preferred_lft 900',
       'tos',
@@ -138,7 +138,7 @@ describe('the lines for systemd-networkd', () => {
     ]);
     expect(file?.content.match(/^\[/gm)).toHaveLength(1);
     expect(file?.content).toMatch(/enable --now kp2pcm-static-network\.service$/m);
-    expect(file?.content).not.toContain('the unit stays disabled');
+    expect(file?.content).not.toContain('leave the unit disabled');
   });
 
   it.each([
@@ -155,7 +155,7 @@ describe('the lines for systemd-networkd', () => {
     ],
   ])('take the place of the unit only where they say everything: %s', (_, text, alone) => {
     const files = filesOf(text);
-    expect(files.map(({ content }) => content.includes('the unit stays disabled'))).toEqual(alone);
+    expect(files.map(({ content }) => content.includes('leave the unit disabled'))).toEqual(alone);
     expect(
       files.map(({ content }) => !content.includes('from /usr/local/sbin/kp2pcm-static-network')),
     ).toEqual(alone);

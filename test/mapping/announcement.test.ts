@@ -3,8 +3,8 @@ import { translateNodes } from '../memory-tree.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
 
 it.each([
-  ['', 'do not repeat it', undefined],
-  ['garp_master_refresh 60', 'announce them again', '1'],
+  ['', 'only in the first second', undefined],
+  ['garp_master_refresh 60', 'repeat the announcement', '1'],
 ])('of the second announcement the report says what the agents do: %j', (more, words, refresh) => {
   const { plan } = translateNodes(vrrpPair({ lines: ['garp_master_delay 5', more] }));
   const fate = plan?.fates.find(({ path }) => path.endsWith('garp_master_delay'));

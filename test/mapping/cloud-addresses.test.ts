@@ -23,7 +23,7 @@ it.each([
   [
     'az network nic ip-config update --name vip --private-ip-address 10.0.0.5',
     undefined,
-    'moves neither an address nor a route',
+    'does not move addresses or routes',
   ],
   ['az network route-table route update --name vip', undefined, 'so the script stays'],
   ['aliyun vpc AssociateEipAddress --AllocationId eip-1', undefined, 'resource-agents has no agent'],

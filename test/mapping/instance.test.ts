@@ -7,7 +7,7 @@ const check = 'vrrp_script chk {\nscript "/usr/bin/chk"\nweight -60\n}\n';
 
 it.each<[Release, string]>([
   ['1.4.5', 'add global_tracking to the vrrp_sync_group'],
-  ['2.0.0', 'write the entry in the vrrp_sync_group'],
+  ['2.0.0', 'move the entry to the vrrp_sync_group'],
 ])(
   'how the weight of a script comes to count in a sync group is said in words that %s knows',
   (release, help) => {

@@ -5,8 +5,8 @@ import { vrrpInstance } from '../vrrp-instance.ts';
 
 describe('nopreempt', () => {
   it.each([
-    [150, 100, /Pacemaker moves it/],
-    [100, 150, /neither does Pacemaker/],
+    [150, 100, /Pacemaker moves the group back/],
+    [100, 150, /Pacemaker does not move them back either/],
   ])('of one instance of a sync group names the instances, not nodes (%i and %i)', (other, its, example) => {
     const text = (less: number) =>
       'vrrp_sync_group G1 {\ngroup {\nVI_1\nVI_2\n}\n}\n' +

@@ -40,8 +40,8 @@ export function agentOfAddress(
   // The fast profile with `--addresses single` or `list` has the agents of 0.2.0.
   if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
   const otherwise = isIpv6
-    ? 'runs it, as all IPv6 addresses.'
-    : 'runs it, since it checks that interface only.';
+    ? 'manages it, like all IPv6 VIPs.'
+    : 'manages it, because this agent looks for the VIP only on that interface.';
   const agent = 'ocf:kp2pcm:address';
   return { agent, attributes, reason: `${agent} ${words.length > 0 ? lacking : otherwise}` };
 }

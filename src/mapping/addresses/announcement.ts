@@ -12,7 +12,7 @@ const usualCount = 5;
 export const announcement: Rule = {
   name: 'announcement',
   sentence:
-    'how often a new active node announces an address, and whether it repeats that, become arp_count and arp_count_refresh of its agent',
+    'the settings for gratuitous ARP become the parameters arp_count and arp_count_refresh of the VIP’s agent',
   apply({ cluster, groups }) {
     const addresses = groups.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
@@ -62,7 +62,7 @@ function secondBursts(
   return assignOutcome(
     [from],
     'approximate',
-    'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce them again at each of their monitors, every 10 s (arp_count_refresh).',
+    'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents repeat the announcement at each monitor operation, every 10 s (arp_count_refresh).',
     wayOut,
   );
 }
@@ -72,13 +72,13 @@ function assignAnnouncementOutcomes(
   wayOut: string,
 ): RuleOutcome[] {
   const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const burst = `Its agent announces an address ${times(repeat.value)} when it starts (arp_count); IPaddr2 sends both ARP requests and replies.`;
+  const burst = `The resource agent announces a VIP ${times(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
   // vrrp_min_garp sets several numbers; it is handled separately.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const again = `Keepalived announced each address again every ${refreshSeconds.value} s. The agents do it at each of their monitors, every 10 s, ${times(refreshRepeat.value)} (arp_count_refresh).`;
+  const again = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${times(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshing =
     refreshSeconds.value === 0
-      ? assignOutcome(lines, 'equivalent', 'Nothing is announced again, as before.')
+      ? assignOutcome(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')
       : assignOutcome(lines, 'approximate', again, wayOut);
   return [...assignOutcome([repeat.from], 'equivalent', burst), ...refreshing];
 }

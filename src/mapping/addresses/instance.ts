@@ -30,7 +30,7 @@ const recovery = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
 export const instance: Rule = {
   name,
-  sentence: 'a vrrp_instance becomes a group of its addresses, all instances of a sync group one group',
+  sentence: 'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
     const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(configuredIn);
@@ -51,7 +51,7 @@ function buildGroup(group: MovingGroup): Contribution {
   const why =
     source.syncGroups.length > 0
       ? `sync group ${source.name}: ${names} move together`
-      : `instance ${source.name}: ${hasAddresses ? 'its addresses move together' : 'what its active node does'}`;
+      : `instance ${source.name}: ${hasAddresses ? 'its VIPs move together' : 'the scripts, routes and rules of its active node'}`;
   const lines = instances.map(({ directive }) => directive);
   const origin = createOrigin(name, 'equivalent', why, lines);
   return {
@@ -72,21 +72,21 @@ function buildGroup(group: MovingGroup): Contribution {
 /** The scripts find the active node of a group by its addresses. */
 function withoutPlace({ id, source }: MovingGroup, lines: readonly BoundDirective[]): Contribution {
   const detail =
-    'Without an address migrate.sh cannot find out which node is MASTER. At the cutover Pacemaker starts the group on a node with the highest score and runs the scripts there. If another node was MASTER, what they move is away for some seconds.';
-  const remedy = 'test what the scripts do when they run a second time on the node that is MASTER';
+    'Without a VIP, migrate.sh cannot find out which node is MASTER. At the cutover, Pacemaker starts the group on a node with the highest score and runs the scripts there. If another node was MASTER, whatever the scripts move is down for a few seconds.';
+  const remedy = 'test what happens when the scripts run a second time on the MASTER';
   return {
     diagnostics: [
       report(pacemakerFindings.actsWithoutAddress, {
-        summary: `${source.name} has no address; its scripts, routes and rules become the group ${id}`,
+        summary: `${source.name} has no VIP; its scripts, routes and rules become the group ${id}`,
         detail,
         at: lines[0]?.directive.span,
-        help: `choose a quiet time; ${remedy}`,
+        help: `migrate at a quiet time, and first ${remedy}`,
       }),
     ],
     manualSteps: [
       {
         title: `Choose a quiet time for ${source.name}`,
-        instruction: `${detail} Before that, ${remedy}.`,
+        instruction: `${detail} Before the migration, ${remedy}.`,
         when: 'before',
         from: placesOf(lines),
       },
@@ -96,19 +96,19 @@ function withoutPlace({ id, source }: MovingGroup, lines: readonly BoundDirectiv
 
 function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: MovingGroup): RuleOutcome[] {
   const start =
-    configured.state.value === 'MASTER' ? 'The state only says how a node' : 'BACKUP is how every node';
+    configured.state.value === 'MASTER' ? 'The state only sets how a node' : 'BACKUP is how every node';
   const becomes =
     addresses.length > 0
-      ? `Becomes the group ${id}: its addresses run together, on one node.`
-      : `Becomes the group ${id}, without an address, which runs on one node.`;
-  const told = 'It distinguished VRRP elections; Pacemaker uses the name of the group.';
+      ? `Becomes the group ${id}, which runs all VIPs of the instance on one node.`
+      : `Becomes the group ${id}, which has no VIP and runs on one node.`;
+  const told = 'This ID distinguished VRRP elections. Pacemaker uses the name of the group instead.';
   return [
     ...assignOutcome([configured.directive], 'equivalent', becomes),
     ...assignOutcome([configured.virtualRouterId.from], 'not-needed', told),
     ...assignOutcome(
       [configured.state.from],
       'not-needed',
-      `${start} starts; the priorities decide, as in Keepalived.`,
+      `${start} starts. As in Keepalived, the priorities decide which node is active.`,
     ),
   ];
 }
@@ -120,13 +120,13 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
     ...assignOutcome(
       [directive],
       'approximate',
-      'All its addresses are in other groups already.',
-      'Nothing needs doing if they may move with those groups. Otherwise list each address in one instance only, the one whose priority, checks and scripts should apply, and translate again.',
+      'All VIPs of this instance are already in other groups.',
+      'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...assignOutcome(
       linesOfGroup(directive),
       'not-needed',
-      'Its addresses move with other groups, which do not follow this line.',
+      'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
   ]);
 }
@@ -135,14 +135,14 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
 function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = childrenNamed(directive, ...carriedKeywords);
   const wayOut =
-    'After you have created the addresses, add what the group needs of this: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), a resource for a route.';
+    'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
   const lines = linesOfGroup(directive).filter((line) => line !== priority.from && !carried.includes(line));
-  const hand = 'You create the group manually, with the commands listed for its addresses';
+  const hand = 'You must create the group manually, with the commands listed for its VIPs';
   return [
     ...assignOutcome([directive], 'manual', `${hand}.`, wayOut),
-    ...assignOutcome(lines, 'manual', `${hand}, which do not include this line.`, wayOut),
-    ...assignOutcome(carried, 'not-needed', `${hand}, which include all that the cluster needs of this.`),
-    ...assignOutcome([priority.from], 'equivalent', `${hand}, which set a score for each priority.`),
+    ...assignOutcome(lines, 'manual', `${hand}. Those commands do not cover this line.`, wayOut),
+    ...assignOutcome(carried, 'not-needed', `${hand}. Those commands cover everything that the cluster needs from this line.`),
+    ...assignOutcome([priority.from], 'equivalent', `${hand}. Those commands set a score for each priority.`),
   ];
 }
 
@@ -163,10 +163,10 @@ function withoutAddresses(
   const lost = [...(smtpAlert.value ? ['mail'] : []), ...listeners];
   const detail =
     lost.length > 0
-      ? `There is nothing for Pacemaker to run. Keepalived reported its state changes by ${lost.join(' and ')}; the cluster does not.`
-      : 'There is nothing for Pacemaker to run, and nothing happens when its state changes.';
-  const nothing = 'The instance has no address, so there is nothing for Pacemaker to run.';
-  const idle = 'The instance has no address, so this has no effect.';
+      ? `There is nothing for Pacemaker to run. Keepalived reported the state changes of the instance by ${lost.join(' and ')}. The cluster does not.`
+      : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
+  const nothing = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
+  const idle = 'The instance has no VIP, so this line has no effect.';
   // A block that Keepalived does not know has ended the instance, and its message says so.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
@@ -180,10 +180,10 @@ function withoutAddresses(
       ? []
       : [
           report(keepalivedFindings.noAddresses, {
-            summary: `vrrp_instance ${own} has no address`,
+            summary: `vrrp_instance ${own} has no VIP`,
             detail,
             at: directive.directive.span,
-            help: 'if it should have one, add it to virtual_ipaddress',
+            help: 'if the instance should have a VIP, add it to virtual_ipaddress',
           }),
         ],
   };
@@ -204,7 +204,7 @@ function linesOfGroup(directive: BoundDirective): BoundDirective[] {
 
 export const syncGroup: Rule = {
   name: 'sync-group',
-  sentence: 'a vrrp_sync_group becomes one group: all of its members run on the same node, or none runs',
+  sentence: 'a vrrp_sync_group becomes one resource group, so its members either all run on the same node or do not run at all',
   apply(context) {
     return {
       outcomes: assignSyncGroupOutcomes(context),
@@ -222,17 +222,17 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
       const { directive, countsMemberWeights } = configured;
       const id = ids.get(configured);
       const lines = [directive, ...childrenNamed(directive, 'group'), ...entriesOf(directive, 'group')];
-      if (id === undefined) return assignOutcome(lines, 'not-needed', 'None of its members has an address.');
+      if (id === undefined) return assignOutcome(lines, 'not-needed', 'No member of this sync group has a VIP.');
       return [
         ...assignOutcome(
           lines,
           'equivalent',
-          `All its members are one group, ${id}, and run on the same node.`,
+          `All members of the sync group form one resource group, ${id}, and run on the same node.`,
         ),
         ...assignOutcome(
           [countsMemberWeights.from],
           'equivalent',
-          `Weights of the members apply to the group ${id}.`,
+          `The weights of the members apply to the group ${id}.`,
         ),
       ];
     }),
@@ -247,10 +247,10 @@ function droppedWeights({ groups, options }: RuleContext): Diagnostic[] {
         report(keepalivedFindings.syncWeightDropped, {
           summary: `a failure of ${from.directive.words[0].value} does not move ${source.name}`,
           detail:
-            'In a sync group Keepalived ignores the weights of the members: while it fails the addresses stay.',
+            'Keepalived ignores the weights of the members of a sync group. The VIPs stay where they are when this check fails.',
           at: from.directive.span,
           help: tracksItself(options)
-            ? 'write the entry in the vrrp_sync_group'
+            ? 'move the entry to the vrrp_sync_group'
             : 'add global_tracking to the vrrp_sync_group',
         }),
       ),
@@ -268,9 +268,9 @@ function partialWeights({ groups, options }: RuleContext): Diagnostic[] {
     [...trackingOf(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {
         summary: `the weight of ${from.directive.words[0].value} applies to some members of ${source.name} only`,
-        detail: `Keepalived moves the group only if all of its members would move; in Pacemaker the weight applies to the whole group ${id}, and may move it. ${partialExample}`,
+        detail: `Keepalived moves the group only if all of its members would move. In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,
         at: from.directive.span,
-        help: `track it in ${tracksItself(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
+        help: `track the object in ${tracksItself(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
       }),
     ),
   );

@@ -53,6 +53,6 @@ function waitsForStop(first: Primitive, behind: Primitive): Order {
     action: 'stop',
     strength: 'Optional',
     symmetrical: false,
-    origin: { ...first.origin, why: `it migrates only after ${behind.id} has stopped` },
+    origin: { ...first.origin, why: `${first.id} migrates only after ${behind.id} has stopped` },
   };
 }

@@ -8,7 +8,7 @@ import type { Rule } from '../rule.ts';
 export const unassignableEntry: Rule = {
   name: 'unassignable-entry',
   sentence:
-    'an entry such as 0.0.0.0, which never appears on an interface, becomes no resource; its link is still monitored',
+    'an entry such as 0.0.0.0, which never appears on an interface, does not become a resource, but its link is still monitored',
   apply({ cluster, groups }) {
     const moving = new Set(groups.map(({ source }) => source));
     return cluster.groups.flatMap((group) =>
@@ -33,7 +33,7 @@ function reportEntry(
   const reason = [
     `The kernel never puts ${text} on an interface, so the entry does not become a resource.`,
     ...(isMonitored ? [`The link of ${link} is still monitored.`] : []),
-    `Keepalived sent ${announcements} for the entry on ${link}; the cluster sends none.`,
+    `Keepalived sent ${announcements} for the entry on ${link}. The cluster sends none.`,
   ].join(' ');
   const remedy = `devices on ${link} must learn of a failover, give the instance a real VIP there, or send the announcement from notify_master`;
   return {
@@ -45,7 +45,7 @@ function reportEntry(
     ),
     diagnostics: [
       report(keepalivedFindings.unassignableAddress, {
-        summary: `${text} on ${link} is no VIP: no node ever has this address`,
+        summary: `${text} on ${link} is not a VIP: no node ever has this address`,
         detail: reason,
         at: first.from.directive.span,
         help: `if ${remedy}`,

@@ -31,8 +31,8 @@ function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): st
   if (address.family === 'ipv6')
     return [
       unusual.includes('-nodad')
-        ? 'The kernel checks first whether another host has it, as -nodad requests.'
-        : 'It is added without duplicate address detection, as by Keepalived.',
+        ? 'The kernel first checks whether another host has the address, as -nodad requests.'
+        : 'As with Keepalived, the VIP is added without duplicate address detection.',
     ];
   const flags = unusual.filter((option) => ['home', '-nodad', 'mngtmpaddr'].includes(option));
   return [
@@ -58,32 +58,32 @@ function lossesOf({ address: { first: address }, leaves, interfaces }: MovingAdd
   const refused = refusedOption(address);
   if (refused !== undefined) {
     const { text } = address.address;
-    const detail = `${refusals[refused]} Keepalived logs that and continues without the address; Pacemaker adds it without the option.`;
+    const detail = `${refusals[refused]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
     const diagnostic = report(pacemakerFindings.addressRefused, {
-      summary: `no node has ${text}: the kernel refuses it with ${refused}`,
+      summary: `no node holds ${text}, because the kernel rejects it with ${refused}`,
       detail,
       at,
-      help: `remove ${refused}, or the entry`,
+      help: `remove ${refused}, or remove the whole entry`,
     });
-    const wayOut = `Remove ${refused} if the address is wanted, and otherwise the entry, in all files, and translate again.`;
+    const wayOut = `If you want the VIP, remove ${refused} in all files. Otherwise remove the whole entry. Then translate again.`;
     losses.push({ reason: detail, wayOut, diagnostic });
   }
   if (address.unusual.includes('use_vmac'))
     losses.push({
-      reason: 'The address loses the virtual MAC address of its entry: it moves to the base interface.',
+      reason: 'The VIP loses the virtual MAC address that its entry requests, and moves to the base interface.',
       wayOut:
-        'Put the address into a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`: it then keeps a virtual MAC address. Otherwise remove static ARP entries and port security for the old one from hosts and switches before the cutover.',
+        'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
   // It was on an interface that Keepalived had created for the instance.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
   if (leaves === 'vmac')
     losses.push({
-      reason: `It loses its virtual MAC address and gets that of ${bases}.`,
+      reason: `The VIP loses its virtual MAC address and gets the MAC address of ${bases}.`,
       wayOut: 'See use_vmac of the instance.',
     });
   if (leaves === 'ipvlan')
     losses.push({
-      reason: `It moves from its ipvlan to ${bases}, which has the same MAC address.`,
+      reason: `The VIP moves from its ipvlan interface to ${bases}, which has the same MAC address.`,
       wayOut: 'See use_ipvlan of the instance.',
     });
   return losses;
@@ -121,11 +121,11 @@ function labelOf({ id, address, interfaces }: MovingAddress) {
     const what = label === '' ? 'an empty label' : `label ${label}`;
     return {
       reason: `${what.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
-      wayOut: `Nothing needs doing unless a program uses the label. Then write the interface, a colon and the same short word in all files, reload Keepalived and translate again, or set a label after the migration: \`pcs resource update ${id} iflabel=web\`.`,
+      wayOut: `No action is needed unless a program uses the label. In that case, use the same short label of the form interface:word in all files, reload Keepalived and translate again. Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
       diagnostic: report(pacemakerFindings.labelTooLong, {
         summary: `${what} is left out: ${why}`,
         at: address.entries[place]?.configured.from.directive.span,
-        help: 'write another label if a program needs one',
+        help: 'choose another label if a program needs one',
       }),
     };
   });
@@ -244,8 +244,8 @@ function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingA
   const fidelity = isMigrating ? 'exact' : 'equivalent';
   const hasIpv6 = list.some(({ address }) => address.first.address.family === 'ipv6');
   const reason = isMigrating
-    ? `The resource ${id} has it. When it moves, the new node has it before the old one gives it up.`
-    : `The resource ${id} adds all its addresses at once. Separate resources would start one after the other.`;
+    ? `The resource ${id} holds this VIP. During a planned move, the new node adds the VIP before the old node removes it.`
+    : `The resource ${id} adds all its VIPs at once. Separate resources would start one after the other.`;
   const resource = resourceOf(group, list[0], {
     agent: isMigrating ? migratingAgent : listAgent,
     attributes: {
@@ -253,7 +253,7 @@ function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingA
       ...(nics.size === 1 && nic !== undefined && { nic }),
       ...(isMigrating && hasIpv6 && { nodad: 'true' }),
     },
-    origin: createOrigin(name, fidelity, `addresses of ${group.source.name}`, from),
+    origin: createOrigin(name, fidelity, `VIPs of ${group.source.name}`, from),
   });
   return { resources: [resource], outcomes: assignOutcome(from, fidelity, reason) };
 }
@@ -295,7 +295,7 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const resource = resourceOf(group, moving, {
     agent,
     attributes: { ...attributesOf(first, nic, label.suffix), ...attributes },
-    origin: createOrigin(name, fidelityWith([...losses, ...labelsLost]), `address ${what}`, from),
+    origin: createOrigin(name, fidelityWith([...losses, ...labelsLost]), `VIP ${what}`, from),
   });
   return {
     resources: [resource],
@@ -326,15 +326,15 @@ function differencesFrom(
     ['broadcast address', first.broadcast, other.broadcast],
     ['scope', first.scope, other.scope],
     ['preferred_lft', preferredLifetime(first), preferredLifetime(other)],
-    ['noprefixroute', first.noPrefixRoute, other.noPrefixRoute],
-    ['options', first.unusual.join(' '), other.unusual.join(' ')],
+    ['noprefixroute setting', first.noPrefixRoute, other.noPrefixRoute],
+    ['set of options', first.unusual.join(' '), other.unusual.join(' ')],
   ];
   const names = differs.filter(([, a, b]) => a !== b).map(([name]) => name);
   if (names.length === 0) return undefined;
   return {
-    reason: `${whose}'s ${names.join(' and ')} will apply to all nodes; this line differs.`,
+    reason: `${whose} has a different ${names.join(' and ')}, which will apply to all nodes.`,
     wayOut:
-      'Nothing needs doing if that one is right. Otherwise write the same line in all files, and translate again.',
+      'No action is needed if that value is right. Otherwise write the same line in all files, and translate again.',
   };
 }
 
@@ -369,7 +369,7 @@ function agentInWords(address: VirtualAddress, nic: string, group: MovingGroup):
 }
 
 const inOneInstance =
-  'Nothing needs doing if it may move with that group. Otherwise list it only in the instance with which it should move, and translate again.';
+  'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
  * One that Keepalived has on an interface that it created is found by its value only, so that a second one must be created
@@ -385,20 +385,20 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
         outcomes: assignOutcome(
           from,
           'equivalent',
-          `${instance} of the same sync group has ${text} too: it is up once, and moves with both, as before.`,
+          `${instance} in the same sync group also has ${text}. As before, the VIP is up only once and moves with both instances.`,
         ),
       };
     if (otherInterface === undefined) {
       const own = group.source.instances.find(({ addresses }) => addresses.includes(address))?.name;
-      const reason = `The group ${holder} already has ${text} on the same interface: the address moves with that group, whatever this instance does.`;
+      const reason = `The group ${holder} already has ${text} on the same interface. The VIP moves with that group, independently of this instance.`;
       return {
         outcomes: assignOutcome(from, 'approximate', reason, inOneInstance),
         diagnostics: [
           report(pacemakerFindings.addressTwice, {
             summary: `${text} is in ${own} and in ${instance}`,
-            detail: `An interface can have it only once: it moves with ${instance}.`,
+            detail: `An interface can hold a VIP only once, so the VIP moves with ${instance}.`,
             at,
-            help: 'list the address in one instance only',
+            help: 'list the VIP in only one instance',
           }),
         ],
       };
@@ -408,8 +408,8 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;
-    const instruction = `Create it after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then no node has it on ${otherInterface}.`;
-    const because = `The group ${holder} has it too, partly on the same interfaces, or one of the two was on an interface that Keepalived created: the scripts cannot distinguish them.`;
+    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then, no node holds the VIP on ${otherInterface}.`;
+    const because = `The group ${holder} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
     const what = `${text} on ${otherInterface}`;
     return {
       outcomes: assignOutcome(from, 'manual', because, instruction),
@@ -422,7 +422,7 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
           'create the resource right after the migration',
         ),
       ],
-      manualSteps: [{ title: `Create ${what} too`, instruction, when: 'after', from: placesOf(from) }],
+      manualSteps: [{ title: `Create the second resource for ${what}`, instruction, when: 'after', from: placesOf(from) }],
     };
   });
 }
@@ -434,12 +434,12 @@ function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] 
     ...assignOutcome(
       childrenNamed(configured.directive, ...blocks),
       'exact',
-      `Its addresses are the members of the group ${id}.`,
+      `The VIPs in this block are members of the group ${id}.`,
     ),
     ...assignOutcome(
       [configured.interface.from],
       'exact',
-      `The interface (nic) of the addresses${configured.tracksOwnInterface.value ? ', whose link is monitored' : ''}.`,
+      `The VIPs are added to this interface (nic)${configured.tracksOwnInterface.value ? ', and its link is monitored' : ''}.`,
     ),
   ]);
 }

@@ -10,7 +10,7 @@ import type { Rule, RuleContext } from '../rule.ts';
 export const corosyncLinkPerInterface: Rule = {
   name: 'corosync-links',
   sentence:
-    'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise a warning asks for them',
+    'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise kp2pcm prints a warning',
   apply(context) {
     const links = listLinks(context);
     const byNode = groupedBy(
@@ -26,7 +26,7 @@ export const corosyncLinkPerInterface: Rule = {
       links.length === 0
         ? `VRRP runs on ${used.join(', ')}, but Corosync has only one link`
         : `VRRP runs on ${used.join(', ')}, but Corosync has no link on ${unlinked.join(', ')}`;
-    const detail = `If only Corosync’s network fails, the nodes lose contact for all VIPs: VIPs on the other networks can become active on two nodes, or move without need. Keepalived left them alone.`;
+    const detail = 'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. VIPs on the other networks can become active on two nodes (split brain) or move unnecessarily. With Keepalived, they were not affected.';
     const remedy = `list one fixed address on each of ${used.join(', ')} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {
       cluster: { unlinkedInterfaces: unlinked },
@@ -40,7 +40,7 @@ export const corosyncLinkPerInterface: Rule = {
       ],
       manualSteps: [
         {
-          title: 'Give Corosync a link on each network of VRRP',
+          title: 'Give Corosync a link on each network that VRRP used',
           instruction: `${summary}. ${detail} To prevent this, ${remedy}, and translate again.`,
           when: 'before',
           from: placesOf(lines),

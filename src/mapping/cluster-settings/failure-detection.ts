@@ -20,7 +20,7 @@ const name = 'failure-detection';
 
 export const failureDetection: Rule = {
   name,
-  sentence: 'advert_int and down_timer_adverts become Corosync’s token: failover is not slower than it was',
+  sentence: 'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
   apply(context) {
     const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
     const told = context.options.companion?.cluster.tokenMs;
@@ -33,7 +33,7 @@ export const failureDetection: Rule = {
     const slower = failoverMs < shortestMs;
     const fidelity = slower ? 'approximate' : 'equivalent';
     const chosen = reason ? `${reason}; ` : '';
-    const why = `${chosen}Keepalived took up to ${secondsInWords(failoverMs)} to take over the addresses of a failed node; with this token they are up elsewhere after about ${secondsInWords(afterMs)}`;
+    const why = `${chosen}Keepalived took up to ${secondsInWords(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${secondsInWords(afterMs)}`;
     const isFast = chooseProfile(context.options) === 'fast';
     return {
       cluster: {
@@ -71,7 +71,7 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: createOrigin(name, 'equivalent', 'without it half of the failovers take a second longer', []),
+  origin: createOrigin(name, 'equivalent', 'without this delay, half of all failovers take a second longer', []),
 };
 
 /** Corosync's default. With fencing, a shorter token gets a node switched off that has only paused. */
@@ -92,7 +92,7 @@ function chooseToken(
     isFencingEnabled(context) && derivedMs < fencedTokenMs
       ? {
           tokenMs: fencedTokenMs,
-          reason: 'Corosync’s default, so that a node that only pauses is not fenced',
+          reason: 'Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
   const keptMs = earlierToken(context, failoverMs) ?? usual.tokenMs;
@@ -129,13 +129,13 @@ function assignTimerOutcomes(
     ...instances.map(({ version }) => version.from),
     globals.vrrpVersion.from,
   ]);
-  const reason = `Part of the time after which a node that does not respond is considered failed: now Corosync's token, ${tokenMs} ms for the whole cluster.`;
+  const reason = `This line helped to set the time after which an unresponsive node is considered failed. Corosync's token timeout now sets that time: ${tokenMs} ms for the whole cluster.`;
   return [
     ...assignOutcome(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
     ...assignOutcome(
       versions,
       'not-needed',
-      'The version of the VRRP protocol, which the cluster does not use.',
+      'This line set the version of the VRRP protocol. The cluster does not use VRRP.',
     ),
   ];
 }
@@ -149,19 +149,19 @@ function lateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
   const firstMs = first ? nodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= unnoticedMs) return [];
   return report(pacemakerFindings.lateAddresses, {
-    summary: `after a node failure the last of the ${group.addresses.length} addresses of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
-    detail: `Keepalived has all of them up after ${secondsInWords(keepalivedFailoverMs(group))}. Pacemaker starts one after the other, in the order of the list.`,
+    summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
+    detail: `With Keepalived, all of them were up after ${secondsInWords(keepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
     at: first?.address.first.from.directive.span,
     help: group.addresses.every(isPlain)
-      ? 'use --addresses migrating: they share a resource then, and start together'
-      : `put the most important addresses first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}: groups start at the same time`,
+      ? 'use --addresses migrating, so that the VIPs share one resource and start together'
+      : `list the most important VIPs first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, because different groups start in parallel`,
   });
 }
 
 function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirective | undefined): Diagnostic {
   return report(pacemakerFindings.fasterThanCorosync, {
     summary: `failover after a node failure takes about ${secondsInWords(afterMs)} instead of ${secondsInWords(beforeMs)}`,
-    detail: `Corosync's token is at least ${shortestTokenMs} ms: with a shorter one, nodes that only pause are considered failed.`,
+    detail: `Corosync's token is at least ${shortestTokenMs} ms. With a shorter token, a node that pauses briefly is considered failed.`,
     at: line?.directive.span,
     help: 'if that is too slow, lower the token in migrate.sh and watch for false alarms',
   });

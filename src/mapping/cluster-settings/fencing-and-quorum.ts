@@ -18,16 +18,16 @@ const rule = 'fencing';
 export const fencing: Rule = {
   name: rule,
   sentence:
-    'Keepalived has no fencing: the devices of kp2pcm.yaml become stonith resources; without one fencing is off, with a warning',
+    'the fencing devices in kp2pcm.yaml become stonith resources; without a device, fencing is switched off and kp2pcm warns about it',
   apply(context) {
     const { fencing: wish, companion } = context.options;
     const told = companion?.fencing;
     if (told?.kind !== 'devices') return withoutFencing(context, told?.at);
     if (wish !== 'none') {
-      const why = 'a device of kp2pcm.yaml fences a node that stops responding before its addresses move';
+      const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
       return { ...switched('devices', why, told.at), ...buildDevices(context, told) };
     }
-    const summary = '--fencing none leaves the fencing devices of kp2pcm.yaml out';
+    const summary = '--fencing none overrides the fencing devices in kp2pcm.yaml';
     const overruled = report(companionFindings.overruled, { summary, at: told.at });
     return { ...withoutFencing(context, told.at), diagnostics: [overruled] };
   },
@@ -48,11 +48,11 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail:
-      'Keepalived had none either. An isolated node may still have the addresses when another node has already taken them over.',
-    help: 'add fencing devices to kp2pcm.yaml, especially if data on shared disks depends on the addresses',
+      'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).',
+    help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
   });
   const off = switched('none', why, said);
-  const soon = 'a node that starts waits three seconds for the others, about as long as Keepalived';
+  const soon = 'a starting node waits three seconds for the other nodes, about as long as Keepalived did';
   return {
     ...off,
     // With fencing, one that is only slower might be fenced.
@@ -64,7 +64,7 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
       {
         title: 'Decide on fencing',
         instruction:
-          'Fencing is off, and Keepalived has none either: a node that hangs may keep the addresses while another takes them over. If the nodes have IPMI, a hypervisor or a cloud interface, add the devices to kp2pcm.yaml (`kp2pcm init` prints a draft), or create them afterwards with `pcs stonith create` and switch fencing on. With data on shared disks, fencing is required.',
+          'Fencing is off. As with Keepalived, a node that hangs may keep the VIPs while another node takes them over (split brain). If the nodes have IPMI, a hypervisor or a cloud API, add fencing devices to kp2pcm.yaml (`kp2pcm init` prints a draft). You can also create the devices later with `pcs stonith create` and then switch fencing on. Fencing is required if there is data on shared disks.',
         when: 'after',
         from: [],
       },
@@ -78,7 +78,7 @@ function dataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
   return report(pacemakerFindings.dataWithoutFencing, {
     summary: `${value} holds data, and the cluster has no fencing`,
     detail:
-      'A node that hangs and comes back may write to a disk that another node has mounted meanwhile. That destroys the data.',
+      'A node that hangs and then resumes may write to a disk that another node has mounted in the meantime. That destroys the data.',
     at,
     help: 'add fencing devices, or accept the risk with fencing: none in this file or --fencing none',
   });
@@ -112,7 +112,7 @@ function buildDevices(
       ...uncovered.map(({ name }) =>
         report(pacemakerFindings.nodeWithoutDevice, {
           summary: `kp2pcm.yaml has no fencing device for ${name}`,
-          detail: `With fencing on, no other node takes over from ${name} when it stops responding.`,
+          detail: `With fencing on, no other node takes over from ${name} if it stops responding.`,
           at,
           help: `add ${name} to the nodes of a device, or write fencing: none`,
         }),
@@ -184,7 +184,7 @@ function setUpSbd({ name, parameters }: FenceDevice): ManualStep {
   const disks = typeof devices === 'string' ? devices : 'DISK';
   return {
     title: `Set up SBD for ${name.value}`,
-    instruction: `The device only writes to the disk; every node also needs the sbd daemon and a watchdog. On one node: \`pcs stonith sbd device setup device=${disks}\`, then, after the \`cluster\` step and before the \`configure\` step, \`pcs stonith sbd enable device=${disks}\`, and \`pcs cluster stop --all && pcs cluster start --all\`. Otherwise fencing fails, and no node takes over from a failed one.`,
+    instruction: `The fencing device only writes to the disk. Every node also needs the sbd daemon and a watchdog. On one node, run \`pcs stonith sbd device setup device=${disks}\`. Then, after the \`cluster\` step and before the \`configure\` step, run \`pcs stonith sbd enable device=${disks}\` and \`pcs cluster stop --all && pcs cluster start --all\`. Otherwise fencing fails, and no node takes over from a failed node.`,
     when: 'before',
     from: placesOf([name.at]),
   };
@@ -195,7 +195,7 @@ const name = 'quorum';
 export const quorum: Rule = {
   name,
   sentence:
-    'the number of nodes and the fencing decide the quorum policy: two nodes without fencing behave as with Keepalived, more need a majority',
+    'the quorum policy depends on the number of nodes and on fencing: two nodes without fencing behave as with Keepalived, and larger clusters need a majority',
   apply(context) {
     const { policy, why, fidelity } = policyFor(context);
     const told = context.options.companion?.cluster.quorum;
@@ -218,7 +218,7 @@ function ignoredWithFencing(at: Span | undefined): Diagnostic {
     summary: 'no-quorum-policy=ignore, and fencing is on',
     detail: 'When the nodes lose contact, the partitions fence each other.',
     at,
-    help: 'leave the quorum policy out: with fencing it is stop',
+    help: 'do not set the quorum policy; with fencing it defaults to stop',
   });
 }
 
@@ -235,11 +235,11 @@ function policyFor(context: RuleContext): Choice {
   }
   const areTwo = cluster.nodes.length <= 2;
   if (areTwo && !isFencingEnabled(context)) {
-    const why = 'two nodes without fencing: one alone runs the addresses, at boot too, as with Keepalived';
+    const why = 'two nodes without fencing: as with Keepalived, one node can run the VIPs alone, even at boot';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
   const why = areTwo
-    ? 'two nodes with fencing: the one that fences the other continues (two_node); after an outage of both, nothing starts until both are in contact (wait_for_all)'
-    : 'a majority is needed: nodes without quorum stop the addresses, where each VRRP node would have taken them';
+    ? 'two nodes with fencing: the node that fences the other continues (two_node); after both were down, nothing starts until they are in contact (wait_for_all)'
+    : 'a majority is needed: a node without quorum stops its VIPs, whereas with Keepalived an isolated node took them over';
   return { policy: 'stop', why, fidelity: 'approximate' };
 }

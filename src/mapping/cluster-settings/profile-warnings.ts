@@ -37,7 +37,7 @@ function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downti
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${secondsInWords(moveMs)} at each planned move`,
-      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After the death of a node the last VIP is down for up to ${secondsInWords(nodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
+      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${secondsInWords(nodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
@@ -74,7 +74,7 @@ function warnOfManyLinks({ checks, groups }: RuleContext): Diagnostic[] {
     report(profileFindings.manyLinks, {
       summary: `monitoring ${count} links costs about ${Math.round((count * linkCostMs) / 1000)} s of processor time per minute on each node`,
       detail:
-        'Keepalived needed almost none, because the kernel told it when a link changed. In the standard profile Pacemaker runs ethmonitor for each link every few seconds.',
+        'Keepalived needed almost none, because the kernel notified it of link changes. In the standard profile Pacemaker runs ethmonitor for each link every few seconds.',
       at: link?.from[0]?.directive.span,
       help: 'use --agents fast, in which the kernel reports link changes too',
     }),

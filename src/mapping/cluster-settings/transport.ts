@@ -17,7 +17,7 @@ const name = 'transport';
 
 export const transport: Rule = {
   name,
-  sentence: 'VRRP’s transport and passwords become Corosync’s addresses and encryption',
+  sentence: 'the source addresses and peers of VRRP become Corosync’s node addresses, and Corosync’s encryption replaces VRRP authentication',
   apply({ cluster, options }) {
     const lines = cluster.configurations.flatMap(({ instances }) =>
       instances.map(({ sourceAddress }) => sourceAddress.from),
@@ -43,9 +43,9 @@ function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[
   const { from } = sourceAddress;
   const ownAddress =
     from?.directive.words[0].value === 'unicast_src_ip'
-      ? 'The node’s own address: Corosync uses it as the address of its link.'
-      : 'The source of multicast adverts: proposed as the address of Corosync’s link.';
-  const unlinked = 'Corosync does not use it: it has other links, or finds the nodes by their names.';
+      ? 'This is the node’s own address. Corosync uses it for a link.'
+      : 'This is the source address of multicast adverts. kp2pcm proposes it for a Corosync link.';
+  const unlinked = 'Corosync does not use this address. It has other links, or it resolves the names of the nodes.';
   const others = childrenNamed(directive, 'unicast_src_ip', 'mcast_src_ip').filter((line) => line !== from);
   const authentication = [...walkBound(childrenNamed(directive, 'authentication', 'auth_hmac'))];
   return [
@@ -63,14 +63,14 @@ function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[
         ? assignOutcome(
             [peer.from],
             'equivalent',
-            'The address of another node, with which Corosync communicates.',
+            'This is the address of another node, with which Corosync communicates.',
           )
-        : assignOutcome([peer.from], 'not-needed', 'The node’s own address: it is no peer of itself.'),
+        : assignOutcome([peer.from], 'not-needed', 'This is the node’s own address, and a node is not its own peer.'),
     ),
     ...assignOutcome(
       authentication.filter(({ verdict }) => !verdict),
       'not-needed',
-      'Corosync encrypts and authenticates all its traffic with a key of its own; no password is carried over.',
+      'Corosync encrypts and authenticates all its traffic with its own key. No password is carried over.',
     ),
   ];
 }
@@ -105,15 +105,15 @@ function unusedSources(cluster: FailoverCluster): Diagnostic[] {
         return [];
       const virtual = sources.find(({ value }) => moving.has(addressKey(value)));
       const why = virtual
-        ? `${virtual.text} is a virtual address, which moves between the nodes.`
+        ? `${virtual.text} is a VIP, which moves between the nodes.`
         : links === mostLinks
           ? `Corosync has at most ${mostLinks} links, and other instances use them.`
-          : 'A link needs an address of every node on one network, which no other link uses.';
+          : 'A link needs an address for every node, all on one network and not used by another link.';
       return report(pacemakerFindings.noLink, {
         summary: `${name}: no Corosync link uses ${sources.map(({ node, text }) => `${text} of ${node}`).join(', ')}`,
-        detail: `${why} ${links > 0 ? 'Corosync uses the other links.' : 'Corosync finds nodes by their names.'}`,
+        detail: `${why} ${links > 0 ? 'Corosync uses the other links.' : 'Corosync resolves the names of the nodes.'}`,
         at: first.from.directive.span,
-        help: 'write the addresses of all nodes into kp2pcm.yaml, under nodes, if Corosync is to use them',
+        help: 'if Corosync should use these addresses, list them for all nodes under nodes in kp2pcm.yaml',
       });
     });
 }
@@ -152,10 +152,10 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
       const virtual = moving.get(key);
       if (virtual)
         return report(companionFindings.movingAddress, {
-          summary: `${text} is a virtual address, which moves between the nodes`,
+          summary: `${text} is a VIP, which moves between the nodes`,
           at,
           notes: [{ text: 'it is configured here', at: virtual.from.directive.span }],
-          help: `give ${node} an address that stays on it`,
+          help: `give ${node} a fixed address`,
         });
       const owners = sources.filter((source) => source.key === key);
       const [other] = owners;
@@ -173,7 +173,7 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
 /** What looks like an address is none, also where it could be looked up as a name. */
 function notAnAddress(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
-  if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text)) return 'is each node itself';
+  if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text)) return 'refers to the local host on every node';
   // The resolver takes every name that ends with a number for an IPv4 address.
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }
@@ -181,8 +181,8 @@ function notAnAddress(text: string): string | undefined {
 function reservedFor({ family, value }: IpAddress): string | undefined {
   const first = Number(value >> (family === 'ipv4' ? 24n : 120n));
   const isLoopback = family === 'ipv4' ? first === 127 : value === 1n;
-  if (isLoopback) return 'is a loopback address: each node reaches only itself there';
-  if (family === 'ipv4' ? first === 0 : value === 0n) return 'is the address of no node';
+  if (isLoopback) return 'is a loopback address: other nodes cannot reach it';
+  if (family === 'ipv4' ? first === 0 : value === 0n) return 'cannot be the address of a node';
   const isMulticast = family === 'ipv4' ? first >= 224 : first === 255;
   return isMulticast ? 'is a multicast or broadcast address' : undefined;
 }

@@ -6,15 +6,15 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     keywords: { global_defs: ['vrrp_garp_master_delay'], vrrp_instance: ['garp_master_delay'] },
     kind: 'approximate',
     reason:
-      'Keepalived announced its addresses a second time this many seconds after becoming master. The agents announce an address when it starts, within a second (IPaddr2 with 10 ARP packets), and do not repeat it.',
+      'Keepalived announced its VIPs a second time, this many seconds after it became MASTER. The resource agents announce a VIP only in the first second after it starts (IPaddr2 sends 10 ARP packets).',
     workaround: (names) =>
-      `Nothing needs doing if neighbours accept the first announcement. If one misses it: \`pcs resource update ${names.vipResource} arp_count_refresh=1\`, for each address by its id, announces it again at each monitor.`,
+      `No action is needed if the neighbours accept the first announcement. If a neighbour misses it, run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. The agent then repeats the announcement at each monitor operation.`,
   },
   {
     keywords: { global_defs: ['vrrp_garp_master_repeat'], vrrp_instance: ['garp_master_repeat'] },
     kind: 'equivalent',
     reason:
-      'This many gratuitous ARPs announced each address to the neighbours. Its agent sends as many when it starts (arp_count).',
+      'Keepalived announced each VIP with this many gratuitous ARP packets. The resource agent sends the same number when the VIP starts (arp_count).',
   },
   {
     keywords: {
@@ -23,9 +23,9 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'approximate',
     reason:
-      'Keepalived announced its addresses at intervals while it was master, so that neighbours keep the right MAC address. The agent does so at each monitor (arp_count_refresh).',
+      'While it was MASTER, Keepalived announced its VIPs at regular intervals, so that the neighbours kept the right MAC address. The resource agent does so at each monitor operation (arp_count_refresh).',
     workaround: (names) =>
-      `Nothing needs doing unless that is too often or too rarely: the interval is that of the monitor, for example \`pcs resource update ${names.vipResource} op monitor interval=60s timeout=20s\`. The monitor then also checks less often whether the address is still there.`,
+      `No action is needed unless you want another interval. In that case, change the monitor interval, for example with \`pcs resource update ${names.vipResource} op monitor interval=60s timeout=20s\`. With a longer interval, Pacemaker also notices a missing VIP later.`,
     otherKinds: ['equivalent'],
   },
   {
@@ -35,21 +35,21 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'Keepalived announced its addresses again when a node with a lower priority sent adverts too. In the cluster only one node runs an address, so this is not needed.',
+      'Keepalived announced its VIPs again when a node with a lower priority also sent adverts. The cluster runs each VIP on only one node, so this is not needed.',
   },
   {
     keywords: { global_defs: ['vrrp_garp_interval', 'vrrp_gna_interval'], topLevel: ['garp_group'] },
     kind: 'approximate',
     reason:
-      'It spread announcements over time, for switches that drop bursts. The agents wait 200 ms between those of one address (arp_interval), and have no limit across addresses.',
+      'This setting spread announcements over time, for switches that drop bursts. The resource agents wait 200 ms between two announcements of the same VIP (arp_interval). They do not limit the rate across different VIPs.',
     workaround: (names) =>
-      `Nothing needs doing unless a switch drops announcements. Then \`pcs resource update ${names.vipResource} arp_interval=1000\`, for each address by its id: it is announced once a second, five times.`,
+      `No action is needed unless a switch drops announcements. In that case, run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each VIP resource. Each VIP is then announced five times, once a second.`,
   },
   {
     keywords: { global_defs: ['vrrp_min_garp'] },
     kind: 'equivalent',
     reason:
-      'Keepalived announced an address with one gratuitous ARP instead of five. IPaddr2 does so too (arp_count).',
+      'Keepalived announced each VIP with one gratuitous ARP packet instead of five. IPaddr2 does the same (arp_count).',
   },
   {
     keywords: {
@@ -58,57 +58,57 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'Keepalived announced addresses from its virtual MAC interfaces at intervals, so that switches remember the virtual MAC. There is no virtual MAC after the migration, unless --vmac macvlan keeps it.',
+      'Keepalived sent regular announcements from its virtual MAC interfaces, so that switches remembered the virtual MAC address. After the migration there is no virtual MAC address, unless you translate with --vmac macvlan.',
     otherKinds: ['approximate'],
   },
   {
     keywords: { topLevel: ['vrrp_sync_group'] },
     kind: 'equivalent',
     reason:
-      'Its instances changed state together. One Pacemaker group has the addresses of all of them and moves as a whole.',
+      'The instances of this sync group changed state together. One resource group contains the VIPs of all these instances and moves as a whole.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['group'] },
     kind: 'equivalent',
-    reason: 'It named the instances whose addresses share one Pacemaker group.',
+    reason: 'This block lists the instances whose VIPs share one resource group.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { topLevel: ['vrrp_instance'] },
     kind: 'equivalent',
     reason:
-      'One of several nodes had the addresses of this instance. A Pacemaker group of the same name runs them, on one node at a time.',
+      'One node at a time held the VIPs of this instance. A resource group with the same name now runs them, also on one node at a time.',
     otherKinds: ['approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['interface'] },
     kind: 'exact',
-    reason: 'The addresses were on this interface. IPaddr2 puts them on the same one (nic).',
+    reason: 'The VIPs were on this interface. IPaddr2 adds them to the same interface (nic).',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { vrrp_instance: ['native_ipv6'] },
     kind: 'not-needed',
-    reason: 'It set the address family of the instance. IPaddr2 detects the family from the address.',
+    reason: 'This line set the address family of the instance. IPaddr2 detects the family from the VIP.',
   },
   {
     keywords: { vrrp_instance: ['virtual_ipaddress'] },
     kind: 'equivalent',
     reason:
-      'The master had these addresses. They share one resource in the group; one with options of its own has its own.',
+      'The MASTER held these VIPs. They become members of the resource group. In the fast profile, VIPs without options share one resource.',
     otherKinds: ['exact', 'approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['virtual_ipaddress_excluded'] },
     kind: 'equivalent',
     reason:
-      'The master had these addresses without listing them in adverts. They are in the group, like the others.',
+      'The MASTER held these VIPs but did not list them in its adverts. They are in the resource group like the other VIPs.',
     otherKinds: ['exact', 'approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['no_virtual_ipaddress'] },
     kind: 'not-needed',
-    reason: 'It said that the instance has no addresses on purpose. Pacemaker needs no such setting.',
+    reason: 'This line declared that the instance has no VIPs on purpose. Pacemaker needs no such setting.',
   },
 ];

@@ -5,35 +5,35 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { topLevel: ['use_pid_dir'] },
     kind: 'not-needed',
-    reason: 'It put pid files into a directory of their own. systemd keeps track of the cluster daemons.',
+    reason: 'This line put Keepalived’s PID files into a separate directory. The cluster daemons do not need that, because systemd keeps track of them.',
   },
   {
     keywords: { topLevel: ['instance'] },
     kind: 'not-needed',
     reason:
-      'It named one of several Keepalived processes on a host. The host has one cluster; the files of the other processes must be translated too.',
+      'This line named one of several Keepalived processes on a host. A host belongs to only one cluster, so you must also translate the files of the other processes.',
   },
   {
     keywords: { topLevel: ['child_wait_time'] },
     kind: 'not-needed',
     reason:
-      'It limited how long Keepalived waits for its processes when it stops. In the cluster each resource has its own stop timeout.',
+      'This line limited how long Keepalived waited for its child processes when it stopped. In the cluster, each resource has its own stop timeout.',
   },
   {
     keywords: { topLevel: ['global_defs'] },
     kind: 'not-needed',
-    reason: 'It only holds the settings that follow, each of which has its own entry.',
+    reason: 'This block only contains other settings. Each of them has its own outcome.',
   },
   {
     keywords: { global_defs: ['vrrp_version'], vrrp_instance: ['version'] },
     kind: 'not-needed',
-    reason: 'It set the version of the VRRP protocol. The cluster does not use VRRP.',
+    reason: 'This line set the version of the VRRP protocol. The cluster does not use VRRP.',
   },
   {
     keywords: { global_defs: ['vrrp_down_timer_adverts'], vrrp_instance: ['down_timer_adverts'] },
     kind: 'approximate',
     reason:
-      "It set after how many missed adverts a backup takes over. Corosync's token timeout now does this; it is derived from the advert interval and this number.",
+      'This line set how many adverts could be missed before a BACKUP node took over. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from this number and the advert interval.',
     workaround: adjustToken,
     otherKinds: ['equivalent'],
   },
@@ -44,7 +44,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It named the multicast group for VRRP adverts. Corosync sends to the addresses of the nodes directly.',
+      'This line configured the multicast group for VRRP adverts. Corosync sends its packets directly to the addresses of the nodes.',
   },
   {
     keywords: {
@@ -59,7 +59,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It checked where VRRP adverts come from or what they list. Corosync authenticates and encrypts every packet between the nodes.',
+      'This line controlled how Keepalived checked the source or the content of VRRP adverts. Corosync authenticates and encrypts every packet between the nodes.',
   },
   {
     keywords: {
@@ -73,13 +73,13 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It set which VRRP adverts are sent, accepted or answered. The nodes of the cluster use Corosync and send no adverts.',
+      'This line controlled which VRRP adverts Keepalived sent, accepted or answered. The cluster nodes use Corosync and send no adverts.',
   },
   {
     keywords: { global_defs: ['process_names', 'process_name', 'vrrp_process_name', 'bfd_process_name'] },
     kind: 'not-needed',
     reason:
-      'It named a Keepalived process in process listings. The cluster runs corosync and pacemakerd under their own names.',
+      'This line set the name of a Keepalived process in process listings. The cluster runs corosync and pacemakerd under their own names.',
   },
   {
     keywords: {
@@ -102,7 +102,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It kept Keepalived responsive on a busy host. Corosync locks its memory and requests real-time scheduling by default.',
+      'This setting kept Keepalived responsive on a busy host. Corosync locks its memory and requests real-time scheduling by default.',
   },
   {
     keywords: {
@@ -119,7 +119,7 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It set the size of a buffer in which Keepalived receives kernel events or adverts. The cluster does not use these sockets.',
+      'This line set the size of a socket buffer in which Keepalived received kernel events or adverts. The cluster does not use these sockets.',
   },
   {
     keywords: {
@@ -133,94 +133,94 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It concerned a file into which Keepalived writes its state on a signal. Programs that read the file must use `pcs status --full` or `crm_mon --output-as=xml` instead.',
+      'This line configured a file to which Keepalived dumped its state when it received a signal. Programs that read this file must use `pcs status --full` or `crm_mon --output-as=xml` instead.',
   },
   {
     keywords: { global_defs: ['config_save_dir', 'tmp_config_directory'] },
     kind: 'not-needed',
     reason:
-      'It concerned copies that Keepalived makes of its configuration. The configuration of the cluster is the CIB, which Pacemaker keeps with its history in /var/lib/pacemaker/cib.',
+      'This line configured where Keepalived stored copies of its configuration. Pacemaker stores the cluster configuration (the CIB) and its history in /var/lib/pacemaker/cib.',
   },
   {
     keywords: { global_defs: ['reload_check_config', 'reload_time_file', 'reload_repeat', 'reload_file'] },
     kind: 'not-needed',
     reason:
-      'It controlled reloads of keepalived.conf. The cluster is changed with pcs, which checks each change and applies it at once.',
+      'This line controlled reloads of keepalived.conf. You change the cluster with pcs, which checks each change and applies it immediately.',
   },
   {
     keywords: { global_defs: ['umask'] },
     kind: 'equivalent',
     reason:
-      'Scripts inherited this umask. The kp2pcm agents give it to checks, notify scripts and readers of FIFOs; startup_script and shutdown_script get the umask of pacemaker.service.',
+      'Scripts inherited this umask from Keepalived. The kp2pcm agents set it for track scripts, notify scripts and FIFO readers. startup_script and shutdown_script get the umask of pacemaker.service.',
   },
   {
     keywords: { global_defs: ['random_seed'] },
     kind: 'not-needed',
     reason:
-      'It made the random numbers of ${_RANDOM} repeatable. The translation has read the configuration already.',
+      'This line made the random numbers of ${_RANDOM} repeatable. It only matters while the configuration is read, and kp2pcm has already read it.',
   },
   {
     keywords: { global_defs: ['include_check'] },
     kind: 'not-needed',
     reason:
-      'It decided which problems of included files are errors. The translation has read the files already.',
+      'This line decided which problems with included files count as errors. It only matters while the files are read, and kp2pcm has already read them.',
   },
   {
     keywords: { vrrp_instance: ['advert_int'] },
     kind: 'approximate',
     reason:
-      "It set how soon a failed master is detected. Corosync's token timeout now does this; it is derived from advert_int and is at least 400 ms.",
+      'This line set how quickly the failure of the MASTER was detected. Corosync’s token timeout now detects a failed node. kp2pcm derives the token from advert_int, with a minimum of 400 ms.',
     workaround: adjustToken,
     otherKinds: ['equivalent'],
   },
   {
     keywords: { vrrp_instance: ['debug'] },
     kind: 'not-needed',
-    reason: 'It made Keepalived log more. The cluster has its own logs.',
+    reason: 'This line made Keepalived log more. The cluster has its own logs.',
   },
   {
     keywords: { vrrp_instance: ['vrf'] },
     kind: 'manual',
     reason:
-      'Adverts were sent in this VRF. Corosync has no setting for VRFs, so nodes that reach each other only there cannot form a cluster.',
+      'Keepalived sent its adverts in this VRF. Corosync has no setting for VRFs, so nodes that can reach each other only in the VRF cannot form a cluster.',
     workaround:
-      'Give the nodes addresses outside the VRF for the cluster, or run Corosync in it on every node: `systemctl edit corosync` with the lines [Service], `ExecStart=` and `ExecStart=/usr/sbin/ip vrf exec blue /usr/sbin/corosync -f`.',
+      'Give the nodes addresses outside the VRF for the cluster. Alternatively, run Corosync in the VRF: on every node, run `systemctl edit corosync` and enter the lines [Service], `ExecStart=` and `ExecStart=/usr/sbin/ip vrf exec blue /usr/sbin/corosync -f`.',
   },
   {
     keywords: { vrrp_instance: ['mcast_src_ip'] },
     kind: 'not-needed',
     reason:
-      'It set the source address of adverts. The addresses of the nodes are set when the cluster is created.',
+      'This line set the source address of adverts. Corosync gets the addresses of the nodes when the cluster is created.',
     otherKinds: ['equivalent'],
   },
   {
     keywords: { vrrp_instance: ['unicast_src_ip'] },
     kind: 'equivalent',
     reason:
-      'The node sent its adverts from this address. It is proposed as the address of the node in the cluster.',
+      'The node sent its adverts from this address. kp2pcm proposes it as the node’s address for Corosync.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { vrrp_instance: ['unicast_peer'] },
     kind: 'equivalent',
     reason:
-      'Adverts went to these addresses. They are proposed as the addresses of the other nodes in the cluster.',
+      'Keepalived sent its adverts to these addresses. kp2pcm proposes them as the Corosync addresses of the other nodes.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { vrrp_instance: ['unicast_fault_no_peer'] },
     kind: 'not-needed',
-    reason: 'It guarded against a missing list of peers. The cluster has a list of its nodes.',
+    reason: 'This line put the instance into FAULT if it had no unicast peers. The cluster always has a list of its nodes.',
   },
   {
     keywords: { vrrp_instance: ['kernel_rx_buf_size'] },
     kind: 'not-needed',
-    reason: 'It set the size of the receive buffer for adverts. The cluster sends no adverts.',
+    reason: 'This line set the size of the receive buffer for adverts. The cluster sends no adverts.',
   },
   {
     keywords: { vrrp_instance: ['authentication', 'auth_hmac'] },
     kind: 'not-needed',
     reason:
-      'It authenticated adverts. Corosync encrypts and authenticates all its packets with a key that pcs creates, so the old password is not carried over.',
+      'This block authenticated VRRP adverts. Corosync encrypts and authenticates all its packets with a key that pcs creates, so the old password is not carried over.',
   },
 ];

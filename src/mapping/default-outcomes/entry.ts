@@ -40,4 +40,4 @@ export type OutcomeEntry = CommonFields &
 
 /** The workaround for all timers that Corosync's token timeout replaces. */
 export const adjustToken =
-  'Nothing needs doing unless a takeover is too slow or starts too early: then set `token` under `cluster` in kp2pcm.yaml and translate again. Below 400 ms, nodes that only pause for a moment are considered failed.';
+  'No action is needed unless failover is too slow or starts too early. In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. With a token below 400 ms, a node that pauses briefly is considered failed.';

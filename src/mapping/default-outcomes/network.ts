@@ -6,23 +6,23 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     keywords: { topLevel: ['net_namespace'] },
     kind: 'manual',
     reason:
-      'Keepalived ran inside this network namespace. Corosync, Pacemaker and its agents run outside, where IPaddr2 does not find the interface: the address starts on no node. migrate.sh does not find the addresses either, since its ssh sessions run outside, too.',
+      'Keepalived ran inside this network namespace. Corosync, Pacemaker and the resource agents run outside it. IPaddr2 does not find the interface there, so the VIPs cannot start on any node. migrate.sh does not find the VIPs either, because its ssh sessions also run outside the namespace.',
     workaround:
-      'Move interfaces and addresses out of the namespace before the migration; then the scripts work as they are. Or stop Keepalived, run the whole cluster inside, with NetworkNamespacePath=/run/netns/blue in drop-ins of the units corosync, pacemaker and pcsd on every node, and load what `--emit cib` prints: agents, links and routes find the interfaces there. Or, with addresses alone, translate with `--addresses single` and add `network_namespace=blue` to each IPaddr2, where the agents of all nodes know that parameter, as those of resource-agents 4.12 do; the agent for links does not know namespaces, so leave out its clones and their rules.',
+      'There are three options. (1) Move the interfaces and VIPs out of the namespace before the migration. The scripts then work unchanged. (2) Stop Keepalived and run the whole cluster inside the namespace: on every node, add NetworkNamespacePath=/run/netns/blue in drop-ins for the units corosync, pacemaker and pcsd. Then load the output of `--emit cib`. The agents for VIPs, links and routes find the interfaces there. (3) If the instances have only VIPs, translate with `--addresses single` and add `network_namespace=blue` to each IPaddr2 resource. IPaddr2 must support that parameter on all nodes, as it does in resource-agents 4.12. The agent that monitors links does not support namespaces, so leave out its clones and their location rules.',
   },
   {
     keywords: { topLevel: ['namespace_with_ipsets'] },
     kind: 'not-needed',
     reason:
-      'It allowed ipsets together with a network namespace on old kernels. The cluster creates no ipsets.',
+      'This line allowed ipsets together with a network namespace on old kernels. The cluster creates no ipsets.',
   },
   {
     keywords: { topLevel: ['static_ipaddress'] },
     kind: 'manual',
     reason:
-      'Keepalived kept these addresses on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
+      'Keepalived kept these static addresses on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround: (names) =>
-      `Before the host restarts, enable the unit that migrate.sh has installed (\`systemctl enable --now kp2pcm-static-network.service\`), or put them into the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). Manually: \`ip address add 192.0.2.7/24 dev ${names.interface}\`.`,
+      `Before the host restarts, enable the unit that migrate.sh has installed (\`systemctl enable --now kp2pcm-static-network.service\`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as \`ip address add 192.0.2.7/24 dev ${names.interface}\`.`,
     otherKinds: ['not-needed'],
   },
   {
@@ -31,7 +31,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived kept these routes on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround:
-      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or put them into the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). Manually: `ip route add 198.51.100.0/24 via 192.0.2.1`.",
+      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as `ip route add 198.51.100.0/24 via 192.0.2.1`.",
     otherKinds: ['not-needed'],
   },
   {
@@ -40,45 +40,45 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived kept these policy rules on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
     workaround:
-      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or put them into the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). Manually: `ip rule add from 192.0.2.7 lookup 100`.",
+      "Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now kp2pcm-static-network.service`), or add the entries to the host's own network configuration (NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). To add an entry manually, run a command such as `ip rule add from 192.0.2.7 lookup 100`.",
     otherKinds: ['not-needed'],
   },
   {
     keywords: { topLevel: ['track_group'] },
     kind: 'manual',
     reason:
-      'It named instances that fail when a static address, route or rule cannot be kept. Pacemaker monitors only its resources.',
+      'This block named instances that fail when Keepalived cannot keep a static address, route or rule. Pacemaker monitors only its own resources.',
     workaround: (names) =>
-      `Put the static entries into the host's own network configuration. Add what the service requires to the cluster: a route, for example, with \`pcs resource create uplink-route ocf:heartbeat:Route destination=198.51.100.0/24 gateway=192.0.2.1 --group ${names.group}\`.`,
+      `Add the static entries to the host’s own network configuration. If the service depends on an entry, make it a cluster resource. For a route, for example, run \`pcs resource create uplink-route ocf:heartbeat:Route destination=198.51.100.0/24 gateway=192.0.2.1 --group ${names.group}\`.`,
   },
   {
     keywords: { global_defs: ['dynamic_interfaces'] },
     kind: 'manual',
     reason:
-      'It let Keepalived start before an interface exists. An address whose interface is missing cannot start, and Pacemaker tries it again after a minute.',
+      'This line let Keepalived start before an interface existed. In the cluster, a VIP cannot start while its interface is missing. Pacemaker tries again after a minute.',
     workaround:
-      'Make sure that the interface exists before Pacemaker starts, for example with After= and Wants= of its device unit in `systemctl edit pacemaker`.',
+      'Make sure that the interface exists before Pacemaker starts. For example, run `systemctl edit pacemaker` and add After= and Wants= for the device unit of the interface.',
   },
   {
     keywords: { global_defs: ['default_interface'] },
     kind: 'not-needed',
     reason:
-      'It named the interface of static addresses without one. They are now part of the network configuration of the host; see static_ipaddress.',
+      'This line set the interface for static addresses that name none. These addresses now belong to the network configuration of the host (see static_ipaddress).',
   },
   {
     keywords: { global_defs: ['vrrp_strict'], vrrp_instance: ['strict_mode'] },
     kind: 'approximate',
     reason:
-      'It made Keepalived follow the VRRP standard: the host did not answer on the addresses unless it owned them, not even to ping. The agent ocf:kp2pcm:no-accept has the same firewall rules for the groups of the plan; the host answers on an address that is in no group.',
+      'This line made Keepalived follow the VRRP standard: unless the host was the address owner, it did not answer on the VIPs, not even to ping. The agent ocf:kp2pcm:no-accept creates the same firewall rules for the VIPs in resource groups. The host does answer on a VIP that is in no group.',
     workaround: (names) =>
-      `Nothing needs doing unless the host must not answer on such an address. Then add a rule to the firewall of every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`; make it permanent.`,
+      `No action is needed unless the host must not answer on such a VIP. In that case, add a permanent firewall rule on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\`.`,
     otherKinds: ['equivalent', 'not-needed'],
   },
   {
     keywords: { global_defs: ['vmac_prefix', 'vmac_addr_prefix'] },
     kind: 'not-needed',
     reason:
-      'It named virtual MAC interfaces. There are none after the migration, unless --vmac macvlan keeps them; see use_vmac.',
+      'This line set the names of virtual MAC interfaces. After the migration there are no such interfaces, unless you translate with --vmac macvlan (see use_vmac).',
     otherKindsByPath: { 'global_defs/vmac_prefix': ['equivalent'] },
   },
   {
@@ -94,76 +94,76 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'not-needed',
     reason:
-      'It concerned the firewall rules that Keepalived creates for no_accept, strict mode and virtual MAC addresses. If the cluster needs rules for no_accept or strict mode, the agent ocf:kp2pcm:no-accept creates them in a separate nftables table; otherwise there are none.',
+      'This line configured the firewall rules that Keepalived created for no_accept, strict mode and virtual MAC addresses. If the cluster needs rules for no_accept or strict mode, the agent ocf:kp2pcm:no-accept creates them in a separate nftables table. The cluster creates no other firewall rules.',
   },
   {
     keywords: { global_defs: ['iproute_usr_dir', 'iproute_etc_dir'] },
     kind: 'not-needed',
     reason:
-      'It set the directory where names of routing tables are defined. The ip command finds them itself.',
+      'This line set the directory that defines the names of routing tables. The ip command finds these names by itself.',
   },
   {
     keywords: { vrrp_instance: ['virtual_router_id'] },
     kind: 'not-needed',
-    reason: 'It distinguished virtual routers on one network. Groups of the cluster have names instead.',
+    reason: 'This ID distinguished virtual routers on the same network. The cluster identifies resource groups by their names.',
   },
   {
     keywords: { vrrp_instance: ['use_vmac', 'use_vmac_addr'] },
     kind: 'approximate',
     reason:
-      'Keepalived had the addresses on a virtual MAC address that moved with them. Now they have the MAC address of the active node: neighbours learn the new one by gratuitous ARP, at the cutover and at every failover. One that does not learn it cannot reach the addresses.',
+      'In Keepalived, the VIPs had a virtual MAC address that moved with them. Now they have the MAC address of the active node. Neighbours learn the new MAC address by gratuitous ARP, at the cutover and at every failover. A neighbour that ignores the announcement cannot reach the VIPs.',
     workaround:
-      'Use the same use_vmac in the instance in all files, and translate with `--vmac macvlan`: the addresses then keep the virtual MAC address. Otherwise remove static ARP entries and port security for it from hosts and switches before the cutover.',
+      'To keep the virtual MAC address, give the instance the same use_vmac line in all files and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the virtual MAC address from hosts and switches.',
     otherKindsByPath: { 'vrrp_instance/use_vmac': ['equivalent'] },
   },
   {
     keywords: { vrrp_instance: ['vmac_xmit_base'] },
     kind: 'not-needed',
-    reason: 'It sent adverts from the base interface of the virtual MAC. The cluster sends no adverts.',
+    reason: 'This line made Keepalived send adverts from the base interface instead of the virtual MAC interface. The cluster sends no adverts.',
   },
   {
     keywords: { vrrp_instance: ['use_ipvlan'] },
     kind: 'approximate',
     reason:
-      'Keepalived had the addresses on an ipvlan interface, which has the MAC address of its base interface. They move to the base interface, so the MAC address stays the same for neighbours.',
+      'Keepalived put the VIPs on an ipvlan interface, which has the MAC address of its base interface. The VIPs move to the base interface, so neighbours see the same MAC address as before.',
     workaround:
-      'Nothing needs doing for neighbours. Firewall rules, sysctls and programs that use the name of the ipvlan interface must use the base interface instead, from the cutover on.',
+      'No action is needed for the neighbours. From the cutover on, firewall rules, sysctls and programs that name the ipvlan interface must name the base interface instead.',
   },
   {
     keywords: { vrrp_instance: ['virtual_routes'] },
     kind: 'equivalent',
     reason:
-      'The master had these routes. Each becomes a resource of the kp2pcm agent in the group, after the addresses; with --addresses single an ocf:heartbeat:Route where that agent supports it.',
+      'The MASTER had these routes. Each route becomes a resource in the group and starts after the VIPs. It uses ocf:heartbeat:Route if that agent supports the route and the group has no migrating VIPs. Otherwise it uses ocf:kp2pcm:ip-route.',
     otherKinds: ['exact'],
   },
   {
     keywords: { vrrp_instance: ['virtual_rules'] },
     kind: 'equivalent',
     reason:
-      'The master had these policy rules. Each becomes a resource of the kp2pcm agent in the group, after the addresses and the routes.',
+      'The MASTER had these policy rules. Each rule becomes an ocf:kp2pcm:rule resource in the group and starts after the VIPs and the routes.',
     otherKinds: ['exact'],
   },
   {
     keywords: { vrrp_instance: ['promote_secondaries'] },
     kind: 'manual',
     reason:
-      'Keepalived set this sysctl on the interface while it ran. Without it the kernel removes all other addresses of a subnet when the first one goes. The agent ocf:kp2pcm:promote-secondaries sets it for the groups of the plan.',
+      'Keepalived set this sysctl on the interface while it ran. Without it, removing the first address of a subnet also removes all other addresses of that subnet. The agent ocf:kp2pcm:promote-secondaries sets the sysctl only for instances that become resource groups.',
     workaround: (names) =>
-      `On every node, with the interface of the instance: \`echo net/ipv4/conf/${names.interface}/promote_secondaries=1 > /etc/sysctl.d/60-addresses.conf\`, then \`sysctl --system\`.`,
+      `On every node, run these commands with the interface of the instance: \`echo net/ipv4/conf/${names.interface}/promote_secondaries=1 > /etc/sysctl.d/60-addresses.conf\`, then \`sysctl --system\`.`,
     otherKinds: ['equivalent'],
   },
   {
     keywords: { vrrp_instance: ['accept'] },
     kind: 'not-needed',
-    reason: 'It let the host answer on the addresses. With the cluster it does so anyway.',
+    reason: 'This line let the host answer on the VIPs. In the cluster, the host does so by default.',
   },
   {
     keywords: { vrrp_instance: ['no_accept'] },
     kind: 'manual',
     reason:
-      'Keepalived dropped packets to the addresses with firewall rules, so that the host did not answer on them, but still forwarded packets. The agent ocf:kp2pcm:no-accept has the same rules for the groups of the plan; the host answers on an address that is in no group.',
+      'Keepalived used firewall rules to drop packets addressed to the VIPs. The host did not answer on the VIPs, but still forwarded packets. The agent ocf:kp2pcm:no-accept creates the same rules for the VIPs in resource groups. The host answers on a VIP that is in no group.',
     workaround: (names) =>
-      `If it must not, add a rule for each address to the firewall of every node, in the chain that has the rules for packets to the host, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\` (\`ip6 daddr\` for IPv6), and make it permanent.`,
+      `If the host must not answer on such a VIP, add a permanent rule for it to the input chain of the firewall on every node, for example \`nft add rule inet filter input ip daddr ${names.vip} drop\` (\`ip6 daddr\` for IPv6).`,
     otherKinds: ['equivalent', 'not-needed'],
   },
 ];

@@ -1,14 +1,14 @@
 import type { OutcomeEntry } from './entry.ts';
 
 const describeNotifyScript = (when: string) =>
-  `Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify runs it for the group that the instance becomes, also for one without addresses.`;
+  `Keepalived ran this command ${when}. The agent ocf:kp2pcm:notify now runs it for the resource group of the instance, even if the instance has no VIPs.`;
 
 /** The default outcomes of the keywords for scripts, mail and other notifications. */
 export const notificationOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['router_id'] },
     kind: 'not-needed',
-    reason: 'It named this host in mail and SNMP, and had no effect on addresses.',
+    reason: 'This line named the host in mail and SNMP. It had no effect on the VIPs.',
     otherKinds: ['equivalent', 'approximate'],
   },
   {
@@ -22,7 +22,7 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
       ],
     },
     kind: 'equivalent',
-    reason: 'It set up the mail about changes of state. The alert that sends the mail uses it.',
+    reason: 'This line configured the mail about state changes. The Pacemaker alert that now sends the mail uses the same setting.',
     otherKinds: ['approximate', 'not-needed'],
     otherKindsByPath: { 'global_defs/notification_email': ['approximate', 'manual', 'not-needed'] },
   },
@@ -33,16 +33,16 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
       vrrp_instance: ['smtp_alert'],
     },
     kind: 'approximate',
-    reason: 'Keepalived sent mail at changes of state. An alert sends it where a group starts or stops.',
+    reason: 'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
     workaround:
-      'Nothing needs doing unless you need these mails. Then let notify_backup and notify_fault of the instance run a command that sends them, and translate again: the agent ocf:kp2pcm:notify runs it on every node that becomes BACKUP or FAULT.',
+      'No action is needed unless you need mail about the other state changes. In that case, send it from notify_backup and notify_fault of the instance, and translate again. The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['smtp_connect_timeout'] },
     kind: 'not-needed',
     reason:
-      'It limited how long Keepalived tried to reach the mail server. Pacemaker ends an alert after 30 seconds.',
+      'This line limited how long Keepalived tried to reach the mail server. Pacemaker stops an alert after 30 seconds.',
   },
   {
     keywords: {
@@ -58,41 +58,41 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'equivalent',
     reason:
-      'Keepalived wrote a line into a FIFO at every change of state. Agents create the FIFO, start the script that reads it, and write the lines.',
+      'Keepalived wrote a line to a FIFO at every state change. The kp2pcm agents now create the FIFO, start the script that reads it, and write the lines.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['fifo_write_vrrp_states_on_reload'] },
     kind: 'not-needed',
     reason:
-      'It repeated all states in the FIFO after a reload. The cluster is not reloaded: changes take effect when pcs makes them.',
+      'This line made Keepalived write all states to the FIFO again after a reload. The cluster has no reload, because changes made with pcs take effect immediately.',
   },
   {
     keywords: { global_defs: ['startup_script', 'startup_script_timeout'] },
     kind: 'equivalent',
     reason:
-      'Keepalived ran this command before it started anything else. A drop-in of pacemaker’s unit does.',
+      'Keepalived ran this command before it started anything else. A systemd drop-in for pacemaker.service now runs it before Pacemaker starts.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['shutdown_script', 'shutdown_script_timeout'] },
     kind: 'equivalent',
     reason:
-      'Keepalived ran this command after everything else had stopped. A drop-in of pacemaker’s unit does.',
+      'Keepalived ran this command after everything else had stopped. A systemd drop-in for pacemaker.service now runs it after Pacemaker has stopped.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['snmp_socket'] },
     kind: 'not-needed',
-    reason: 'It set the address of the SNMP daemon, which Keepalived no longer uses.',
+    reason: 'This line set the address of the SNMP daemon, which Keepalived no longer uses.',
   },
   {
     keywords: { global_defs: ['enable_traps'] },
     kind: 'manual',
     reason:
-      'Keepalived sent an SNMP trap at changes of state. After the migration none is sent until an alert does so.',
+      'Keepalived sent an SNMP trap at state changes. After the migration, no traps are sent until you configure a Pacemaker alert for them.',
     workaround:
-      'On every node, which needs snmptrap: `install -m 755 /usr/share/pacemaker/alerts/alert_snmp.sh.sample /var/lib/pacemaker/alert_snmp.sh`. Then once: `pcs alert create path=/var/lib/pacemaker/alert_snmp.sh id=snmp`, `pcs alert recipient add snmp value=192.0.2.5`.',
+      'On every node, install snmptrap and run `install -m 755 /usr/share/pacemaker/alerts/alert_snmp.sh.sample /var/lib/pacemaker/alert_snmp.sh`. Then, on one node, run `pcs alert create path=/var/lib/pacemaker/alert_snmp.sh id=snmp` and `pcs alert recipient add snmp value=192.0.2.5`.',
   },
   {
     keywords: {
@@ -107,77 +107,77 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     kind: 'manual',
     reason:
       'Keepalived answered SNMP queries about its instances. Pacemaker has no SNMP agent for them, so the queries get no answer.',
-    workaround: 'Let the monitoring use `crm_mon --output-as=xml` on a node, or a check based on it.',
+    workaround: 'Change your monitoring to run `crm_mon --output-as=xml` on a node, or to use a check that is based on this command.',
   },
   {
     keywords: { global_defs: ['enable_dbus'] },
     kind: 'manual',
     reason:
-      'Keepalived offered its state on D-Bus. Pacemaker has no such interface, so programs that use it get no more signals.',
+      'Keepalived published its state on D-Bus. Pacemaker has no D-Bus interface, so programs that use it no longer receive signals.',
     workaround:
-      'Let those programs read `crm_mon --output-as=xml`, or create an alert that notifies them: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+      'Change those programs to read `crm_mon --output-as=xml`, or create an alert that notifies them: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
   },
   {
     keywords: { global_defs: ['dbus_service_name', 'dbus_no_interface_name'] },
     kind: 'not-needed',
-    reason: 'It set the name of Keepalived on D-Bus, which no longer exists; see enable_dbus.',
+    reason: 'This line set a name that Keepalived used on D-Bus. The cluster has no D-Bus interface (see enable_dbus).',
   },
   {
     keywords: { global_defs: ['script_user'] },
     kind: 'equivalent',
-    reason: 'It set the user that runs scripts. The kp2pcm agents run them as the same user.',
+    reason: 'This line set the user that runs scripts. The kp2pcm agents run the scripts as the same user.',
   },
   {
     keywords: { global_defs: ['enable_script_security'] },
     kind: 'approximate',
     reason:
-      'Keepalived refused to run a script as root that other users can write. The kp2pcm agents do not check this.',
+      'Keepalived refused to run a script as root if other users could modify it. The kp2pcm agents do not check this.',
     workaround:
-      'Let only root write the scripts and all directories above them, on every node: `namei -l /usr/local/bin/check` shows owner and mode of each.',
+      'On every node, make sure that only root can write to the scripts and to all directories above them. `namei -l /usr/local/bin/check` shows the owner and mode of each.',
     otherKinds: ['not-needed'],
   },
   {
     keywords: { global_defs: ['use_symlink_paths'] },
     kind: 'equivalent',
     reason:
-      'It ran scripts by the path as written, even through symbolic links. The kp2pcm agents always do so.',
+      'This line made Keepalived run scripts by their configured path, without resolving symbolic links. The kp2pcm agents always do so.',
   },
   {
     keywords: { global_defs: ['set_supplementary_groups'] },
     kind: 'manual',
     reason:
-      'It gave scripts all groups of their user. The kp2pcm agents give a script its user and that one group, so it cannot read a file that is readable only for another group.',
+      'This line gave scripts all groups of their user. The kp2pcm agents run a script with its user and only one group. The script therefore cannot read a file that only another group may read.',
     workaround:
-      'If a script needs another group, name that group after the user, or run the script as root and call the command with `runuser -u monitor -- /usr/local/bin/check`.',
+      'If a script needs another group, name that group after the user in keepalived.conf. Alternatively, run the script as root and call the command with `runuser -u monitor -- /usr/local/bin/check`.',
   },
   {
     keywords: { vrrp_sync_group: ['notify_master'], vrrp_instance: ['notify_master'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('on becoming master'),
+    reason: describeNotifyScript('when the node became MASTER'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_backup'], vrrp_instance: ['notify_backup'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('on becoming backup'),
+    reason: describeNotifyScript('when the node became BACKUP'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_fault'], vrrp_instance: ['notify_fault'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('on entering FAULT'),
+    reason: describeNotifyScript('when the node entered FAULT'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify_stop'], vrrp_instance: ['notify_stop'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('when Keepalived stopped'),
+    reason: describeNotifyScript('when it stopped'),
     otherKinds: ['approximate', 'manual'],
   },
   {
     keywords: { vrrp_sync_group: ['notify'], vrrp_instance: ['notify'] },
     kind: 'equivalent',
-    reason: describeNotifyScript('on every change of state, with the state as an argument'),
+    reason: describeNotifyScript('at every state change, with the state as an argument'),
     otherKinds: ['approximate', 'manual'],
   },
   {
@@ -190,6 +190,6 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_instance: ['notify_master_rx_lower_pri'] },
     kind: 'not-needed',
     reason:
-      'Keepalived ran this command when a second master with a lower priority appeared. In the cluster a group is active on one node, and there are no adverts.',
+      'Keepalived ran this command when a second MASTER with a lower priority appeared. In the cluster, a resource group is active on one node, and there are no adverts.',
   },
 ];

@@ -9,29 +9,29 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'approximate',
     reason:
-      'Keepalived asked the network card for its link state, for drivers that do not report it. The track agent knows what the kernel says.',
+      'Keepalived polled the network card for its link state, because some drivers do not report it. The cluster uses only the link state that the kernel reports.',
     workaround: (names) =>
-      `Nothing needs doing if \`ip link show dev ${names.interface}\` says NO-CARRIER when the cable is unplugged. Otherwise track a vrrp_script that pings a neighbour, and translate again.`,
+      `No action is needed if \`ip link show dev ${names.interface}\` shows NO-CARRIER when the cable is unplugged. Otherwise track a vrrp_script that pings a neighbour, and translate again.`,
   },
   {
     keywords: { topLevel: ['interface_up_down_delays'] },
     kind: 'approximate',
-    reason: 'A change of a link had no effect before this time. The track agent reports a change at once.',
+    reason: 'Keepalived ignored a change of the link state until this time had passed. The cluster reacts as soon as it detects the change.',
     workaround: (names) =>
-      `When a link comes up again, preempt_delay of the instance makes the node wait: set it and translate again. Against links that go down for a moment, track a vrrp_script with \`fall\` that reads /sys/class/net/${names.interface}/carrier.`,
+      `To make a node wait after its link comes up again, set preempt_delay in the instance and translate again. To ignore short outages of a link, track a vrrp_script that reads /sys/class/net/${names.interface}/carrier and has a \`fall\` count.`,
   },
   {
     keywords: { vrrp_sync_group: ['track_interface'], vrrp_instance: ['track_interface'] },
     kind: 'equivalent',
     reason:
-      "The state of this interface decided, or influenced, on which node the addresses are. A cloned agent sets a node attribute from the link's state, and a location rule with the same weight uses it.",
+      'The link state of this interface decided or influenced which node held the VIPs. A cloned agent stores the link state in a node attribute, and a location rule with the same weight uses that attribute.',
     otherKinds: ['approximate', 'manual', 'not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['track_script'], vrrp_instance: ['track_script'] },
     kind: 'equivalent',
     reason:
-      'The result of this vrrp_script decided, or influenced, on which node the addresses are. A node attribute has the result, and a location rule with the same weight uses it.',
+      'The result of this vrrp_script decided or influenced which node held the VIPs. The result is now stored in a node attribute, and a location rule with the same weight uses that attribute.',
     otherKinds: ['exact', 'approximate', 'manual', 'not-needed'],
   },
   {
@@ -42,7 +42,7 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'equivalent',
     reason:
-      'Keepalived monitored an integer in a file and added value × weight to the priority, or went to FAULT. A cloned agent reads the file and sets a node attribute, whose value a location rule uses as the score.',
+      'Keepalived monitored an integer in a file and added value × weight to the priority, or entered FAULT. A cloned agent reads the file and sets a node attribute. A location rule uses the value of that attribute as its score.',
     otherKinds: ['approximate'],
     otherKindsByPath: { track_file: ['exact', 'not-needed'], vrrp_track_file: ['exact', 'not-needed'] },
   },
@@ -54,16 +54,16 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     },
     kind: 'equivalent',
     reason:
-      'Keepalived monitored processes through kernel events, and lowered the priority or went to FAULT when they ended. A cloned agent counts them and sets a node attribute, and a location rule with the same weight uses it.',
+      'Keepalived monitored processes through kernel events. When they exited, it lowered the priority or entered FAULT. A cloned agent counts the processes and sets a node attribute, and a location rule with the same weight uses that attribute.',
     otherKinds: ['approximate', 'not-needed'],
   },
   {
     keywords: { vrrp_sync_group: ['track_bfd'], vrrp_instance: ['track_bfd'], topLevel: ['bfd_instance'] },
     kind: 'approximate',
     reason:
-      'Keepalived had a BFD session with a neighbour, and lowered the priority or went to FAULT within fractions of a second when it broke. Pacemaker has no BFD: a clone pings the neighbour, which takes seconds, and a location rule with the same weight uses the result.',
+      'Keepalived had a BFD session with a neighbour. When the session failed, Keepalived lowered the priority or entered FAULT within a fraction of a second. Pacemaker has no BFD. A cloned agent pings the neighbour instead, and needs seconds to detect a failure. A location rule with the same weight uses the result.',
     workaround:
-      'Nothing needs doing unless that is too slow, or a ping is not enough. Then run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh -c "show bfd peers"`), and translate again.',
+      'No action is needed unless the ping is too slow or not a sufficient test. In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh -c "show bfd peers"`), and translate again.',
     otherKinds: ['exact', 'not-needed'],
     otherKindsByPath: {
       'vrrp_sync_group/track_bfd': ['exact', 'equivalent', 'not-needed'],
@@ -78,28 +78,28 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_sync_group: ['global_tracking', 'sync_group_tracking_weight'] },
     kind: 'equivalent',
     reason:
-      'It let weighted checks of member instances change their priority. The location rules of these checks apply to the group of all members.',
+      'This line let weighted checks of the member instances change their priority. The location rules for these checks apply to the resource group that contains all members.',
   },
   {
     keywords: { vrrp_instance: ['dont_track_primary'] },
     kind: 'exact',
     reason:
-      'The link state of the instance’s own interface had no effect. No location rule uses it in the cluster either.',
+      'Keepalived ignored the link state of the instance’s own interface. No location rule in the cluster uses it either.',
     otherKinds: ['manual', 'not-needed'],
   },
   {
     keywords: { vrrp_instance: ['track_src_ip'] },
     kind: 'approximate',
     reason:
-      'The instance failed when the source address of its adverts disappeared. If Corosync uses that address, the node then leaves the cluster, and its addresses move to another one; otherwise nothing happens.',
+      'The instance entered FAULT when the source address of its adverts disappeared. If Corosync uses that address, the node now leaves the cluster, and its VIPs move to another node. If Corosync does not use the address, nothing happens.',
     workaround:
-      'Let Corosync use the address: `addresses` of the node in kp2pcm.yaml. Or track a vrrp_script that fails without it, such as `ping -q -c 1 -w 1 -I 192.0.2.7 192.0.2.7`, and translate again.',
+      'To let Corosync use the address, list it under `addresses` of the node in kp2pcm.yaml. Alternatively, track a vrrp_script that fails without the address, such as `ping -q -c 1 -w 1 -I 192.0.2.7 192.0.2.7`. Then translate again.',
   },
   {
     keywords: { topLevel: ['vrrp_script'] },
     kind: 'equivalent',
     reason:
-      'Keepalived ran a command regularly and used the result. A cloned agent runs the same command on every node and keeps the result in a node attribute.',
+      'Keepalived ran a command regularly and used the result. A cloned agent runs the same command on every node and stores the result in a node attribute.',
     otherKinds: ['approximate', 'not-needed'],
   },
   {
@@ -111,19 +111,19 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_script: ['interval'] },
     kind: 'equivalent',
-    reason: 'The track agent runs it at the same interval.',
+    reason: 'The track agent runs the command at the same interval.',
     otherKinds: ['exact', 'approximate', 'not-needed'],
   },
   {
     keywords: { vrrp_script: ['timeout'] },
     kind: 'exact',
-    reason: 'The track agent ends a command that runs longer and counts it as failed.',
+    reason: 'The track agent kills a command that runs longer than this and counts it as a failure.',
     otherKinds: ['approximate', 'not-needed'],
   },
   {
     keywords: { vrrp_script: ['weight'] },
     kind: 'equivalent',
-    reason: 'A location rule with the same weight uses the result; 0 forbids a node whose command fails.',
+    reason: 'A location rule with the same weight uses the result. With weight 0, a node on which the command fails cannot hold the VIPs.',
     otherKinds: ['exact', 'approximate', 'not-needed'],
   },
   {
@@ -148,6 +148,6 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
     keywords: { vrrp_script: ['init_fail'] },
     kind: 'not-needed',
     reason:
-      'It should have treated the check as failed until its first successes. Keepalived 2.x ignores it: one success is enough, as in the cluster.',
+      'This line is meant to treat the check as failed until its first successes. Keepalived 2.x ignores it and needs only one success, as the cluster does.',
   },
 ];

@@ -57,7 +57,7 @@ function hostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext
     return createOptionalStartOrder(`${resource.id}-clone`, id, origin);
   });
   const nodes = concerned.flatMap((group) => group.nodes);
-  const clone = cloneOnNodes(resource, nodes, cluster, (node) => `${node} runs none of these addresses`);
+  const clone = cloneOnNodes(resource, nodes, cluster, (node) => `${node} runs none of these VIPs`);
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
 
@@ -67,7 +67,7 @@ const isOwner = ({ priority }: VrrpInstance) => priority.value === ownerPriority
 const acceptance: HostSetting = {
   name: 'no-accept',
   parameter: 'addresses',
-  does: 'drops packets to and from the addresses with nftables, except neighbour discovery',
+  does: 'drops packets to and from the VIPs with nftables, except neighbour discovery',
   /** What keeps the host from answering: no_accept, or what switches strict mode on (the same rules in 2.2.7). */
   lineOf: (instance) =>
     isOwner(instance) || instance.accepts.value ? undefined : (instance.accepts.from ?? instance.strict.from),
@@ -87,7 +87,7 @@ const acceptance: HostSetting = {
 export const noAccept: Rule = {
   name: acceptance.name,
   sentence:
-    'no_accept, and strict mode where an instance neither accepts nor owns its addresses, becomes a clone of a kp2pcm agent, which drops packets to the addresses with the same nftables rules as Keepalived',
+    'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
   apply(context) {
     const { configurations } = context.cluster;
     const made = hostSetting(acceptance, context);
@@ -104,13 +104,13 @@ export const noAccept: Rule = {
         ...assignOutcome(
           instances.filter(isOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
           'not-needed',
-          'The instance owns its addresses (priority 255): the host answers on them anyway, as with the cluster.',
+          'The instance is the address owner (priority 255), so the host answered on the VIPs anyway. It does the same in the cluster.',
         ),
         ...[...strict].flatMap((line) => assignStrictModeOutcomes(line, instances, context, made?.id)),
         ...assignOutcome(
           made?.lines.filter((line) => !strict.has(line)) ?? [],
           'equivalent',
-          `${made?.id} has the same nftables rules on each node that can run the addresses, all the time; on a standby node they match no packet. Keepalived’s own table stays until the next boot, and has the same effect.`,
+          `${made?.id} keeps the same nftables rules on every node that can run the VIPs. On a node without the VIPs, the rules match no packets. Keepalived’s own table stays until the next boot and has the same effect.`,
         ),
       ],
     };
@@ -128,18 +128,18 @@ function assignStrictModeOutcomes(
   const dropping = concerned.filter(
     (instance) => !instance.accepts.value && !isOwner(instance) && instance.addresses.length > 0,
   );
-  const adverts = 'It made Keepalived send adverts by the VRRP standard; the cluster sends none';
+  const adverts = 'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
   if (concerned.some(({ strict }) => !strict.value))
     return assignOutcome(
       [line],
       'not-needed',
-      'It switched strict mode off for this instance, so that there is nothing to carry over.',
+      'This line switched strict mode off for the instance, so there is nothing to carry over.',
     );
   if (dropping.length === 0)
     return assignOutcome(
       [line],
       'not-needed',
-      `${adverts}. No address is concerned: the instances to which it applies own their addresses or accept packets to them, so that the host answers, as with the cluster.`,
+      `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => configuredIn(source)));
   // Where an address is in no group, the default outcome of the line says so.
@@ -147,7 +147,7 @@ function assignStrictModeOutcomes(
   return assignOutcome(
     [line],
     'equivalent',
-    `${adverts}, and the host did not answer on addresses that it does not own, not even to ping. ${id} drops the same packets with nftables rules on each node that can run the addresses, all the time. Keepalived’s own rules stay until the next boot, and have the same effect.`,
+    `${adverts}. Unless the host was the address owner, it also did not answer on the VIPs, not even to ping. ${id} drops the same packets with nftables rules on every node that can run the VIPs. Keepalived’s own rules stay until the next boot and have the same effect.`,
   );
 }
 
@@ -194,10 +194,10 @@ export const promoteSecondaries: Rule = {
         if (from === undefined || !carried.has(from))
           return value
             ? []
-            : assignOutcome([from], 'ignored', 'Keepalived ignores it: a virtual interface has it anyway.');
+            : assignOutcome([from], 'ignored', 'Keepalived ignores this line, because a virtual interface has this setting anyway.');
         const reason = value
           ? `${made?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
-          : `Keepalived ignored it, since a virtual interface has this setting anyway. The addresses move to the base interface, where ${made?.id} sets it while the cluster runs on the node, and resets it when the cluster stops.`;
+          : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${made?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;
         return assignOutcome([from], 'equivalent', reason);
       }),
     };

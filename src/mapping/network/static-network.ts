@@ -176,7 +176,7 @@ const networkdDirectory = '/usr/local/share/kp2pcm/networkd';
 export const staticEntries: Rule = {
   name: 'static-entries',
   sentence:
-    'static addresses, routes and rules become a script of `ip` commands and a systemd unit, which the administrator enables, and lines for systemd-networkd',
+    'static addresses, routes and rules become a script of `ip` commands with a systemd unit that the administrator enables; kp2pcm also writes the equivalent settings for systemd-networkd',
   apply({ cluster }) {
     const having = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
@@ -194,9 +194,9 @@ export const staticEntries: Rule = {
     const nodes = having.map(({ node }) => node).join(', ');
     const inPart = having.some(({ networkd }) => networkd.some(({ isInPart }) => isInPart));
     const reason =
-      'Keepalived kept the static addresses, routes and rules while it ran. They stay after the cutover, but are lost when the host restarts. A script and a unit for them are installed.';
-    const wayOut = `On ${nodes}, before the host restarts: \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`; later put them into the host's own network configuration, and disable the unit. For systemd-networkd the lines are in ${networkdDirectory}${
-      inPart ? ', which also say what the unit must keep, and how' : ''
+      'Keepalived kept the static addresses, routes and rules while it ran. They stay after the cutover, but are lost when the host restarts. migrate.sh installs a script and a systemd unit that restore them.';
+    const wayOut = `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`. Later, add the entries to the host's own network configuration and disable the unit. The settings for systemd-networkd are in ${networkdDirectory}${
+      inPart ? '. Those files also explain which entries must stay in the unit' : ''
     }.`;
     return {
       files: having.flatMap(({ node, script, networkd }): PlanFile[] => [
@@ -207,12 +207,12 @@ export const staticEntries: Rule = {
           why: 'adds the static addresses, routes and rules',
           node,
         },
-        { path: staticUnitPath, mode: '0644', content: staticUnit, why: 'unit that calls it', node },
+        { path: staticUnitPath, mode: '0644', content: staticUnit, why: 'systemd unit that runs the script for the static entries', node },
         ...networkd.map(({ interface: link, content }) => ({
           path: `${networkdDirectory}/${link}.conf`,
           mode: '0644' as const,
           content,
-          why: 'the same for systemd-networkd, to copy',
+          why: 'the static entries as settings for systemd-networkd, for you to copy',
           node,
         })),
       ]),
@@ -335,19 +335,19 @@ export function networkdFiles(entries: StaticEntries) {
 function networkdHead(link: string, isAll: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);
   const rest = isAll
-    ? `#  5. All entries of this host are here: the unit stays disabled. pcs cluster start.`
-    : `#  5. Remove each command that is above a section here from ${staticScriptPath}, under start and
-#     under stop (there with del instead of add). The unit keeps the others, which are NOT SAID HERE or are for other
-#     interfaces: systemctl enable --now ${unit}
-#  6. pcs cluster start.`;
-  return `# What Keepalived kept${link === 'any' ? '' : ` on ${link}`}, for systemd-networkd (systemd.network(5), version 252 or later), where that manages the
-# host's network. An entry may be kept by it or by ${unit}, not by both: networkd fails if an
-# address exists already.
-#  1. pcs cluster stop, on one host after the other: Corosync may use one of these addresses.
-#  2. systemctl disable --now ${unit}: that removes all entries.
-#  3. Copy this into the directory NAME.network.d in /etc/systemd/network, where NAME.network is the file that
+    ? `#  5. This file has all entries of this host, so leave the unit disabled. Run pcs cluster start.`
+    : `#  5. Each section below has its ip command in a comment. Remove these commands from ${staticScriptPath},
+#     both under start and under stop (where they have del instead of add). The unit is still needed for entries that are
+#     marked NOT SUPPORTED or belong to other interfaces, so run systemctl enable --now ${unit}
+#  6. Run pcs cluster start.`;
+  return `# Keepalived's static entries${link === 'any' ? '' : ` on ${link}`}, for a host whose network is managed by systemd-networkd 252 or later
+# (see systemd.network(5)). Each entry must be managed either by networkd or by ${unit},
+# because networkd fails if an address already exists. To switch to networkd:
+#  1. Run pcs cluster stop, because Corosync may use one of these addresses. Switch one host at a time.
+#  2. Run systemctl disable --now ${unit}. This removes all entries.
+#  3. Copy this file into the directory NAME.network.d in /etc/systemd/network, where NAME.network is the file that
 #     networkctl status shows for the interface.
-#  4. networkctl reload, and networkctl reconfigure with the interface.
+#  4. Run networkctl reload, and then networkctl reconfigure with the interface.
 ${rest}`;
 }
 
@@ -355,7 +355,7 @@ function networkdText({ add, networkd: { title, lines, unsaid } }: StaticCommand
   const printable = (text: string) => text.replace(/[^\P{C}]/gu, '?');
   const command = printable(`ip ${add.map(quoteText).join(' ')}`);
   if (unsaid.length === 0) return [`# ${command}`, `[${title}]`, ...lines].join('\n');
-  return `# NOT SAID HERE, needs the unit: ${command}\n# has no word in systemd.network(5): ${printable(unsaid.join(', '))}`;
+  return `# NOT SUPPORTED by networkd, needs the unit: ${command}\n# systemd.network(5) cannot express: ${printable(unsaid.join(', '))}`;
 }
 
 /** The unit that calls it at boot, before the cluster; entries that a killed Keepalived has left stay. */

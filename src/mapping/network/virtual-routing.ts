@@ -264,9 +264,9 @@ export const virtualRoute = ruleFor<Route>({
   kind: 'route',
   ownAgent: 'ocf:kp2pcm:ip-route',
   sentence:
-    'a virtual route becomes an ocf:heartbeat:Route resource, or an ocf:kp2pcm:ip-route where that agent cannot add it; in the fast profile it is always the latter, which moves with the VIPs without downtime',
+    'a virtual route becomes an ocf:heartbeat:Route resource, or an ocf:kp2pcm:ip-route resource if Route cannot add it; the fast profile always uses ip-route, which moves with the VIPs without downtime',
   what: 'routes',
-  after: 'them',
+  after: 'the VIPs',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,
   parametersOf: routeParameters,
   inWords: (route) => ({
@@ -282,7 +282,7 @@ export const virtualRule = ruleFor<RoutingRule>({
   ownAgent: 'ocf:kp2pcm:rule',
   sentence: 'a virtual rule becomes a resource of a kp2pcm agent that adds policy rules',
   what: 'policy rules',
-  after: 'them and the routes',
+  after: 'the VIPs and the routes',
   entriesOf: ({ virtualRules }) => virtualRules,
   parametersOf: ruleParameters,
   inWords: (rule) => ({ id: `rule-${rule.preference}`, why: `policy rule ${ruleWords(rule).join(' ')}` }),
@@ -335,11 +335,11 @@ function inGroup<Entry extends Route | RoutingRule>(
       origin: createOrigin(`virtual-${kind}`, 'equivalent', why, from),
     });
     const reasons = [
-      `${resource.id} adds it on the node with the addresses, after ${after}.`,
+      `${resource.id} adds the ${kind} on the active node, after ${after}.`,
       tracked
-        ? 'When it is deleted, it is added again, and the active node stays the same.'
-        : 'As before, nothing happens when it is deleted.',
-      ...(isEverywhere ? [] : [`Only ${nodes.join(', ')} has it: elsewhere the resource does nothing.`]),
+        ? `If the ${kind} is deleted, the cluster adds it again without a failover.`
+        : `As before, nothing happens if the ${kind} is deleted.`,
+      ...(isEverywhere ? [] : [`The ${kind} is configured only on ${nodes.join(', ')}. On other nodes the resource does nothing.`]),
       ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
     ];
     return { resource, outcomes: assignOutcome(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };
@@ -352,7 +352,7 @@ function inGroup<Entry extends Route | RoutingRule>(
       ...assignOutcome(
         configuredIn(source).flatMap(({ directive }) => childrenNamed(directive, `virtual_${kind}s`)),
         'equivalent',
-        `Its ${kind}s are members of the group ${group}, after the addresses.`,
+        `The ${kind}s in this block are members of the group ${group} and start after the VIPs.`,
       ),
       ...made.flatMap(({ outcomes }) => outcomes),
     ],
@@ -370,7 +370,7 @@ function withoutGroup<Entry>({ kind, what }: Routing<Entry>, { cluster, groups }
   return requireManualStep(
     `Carry over virtual_${kind}s`,
     [first, ...others],
-    `The instance has no address, and so no group that could add its ${what}.`,
-    'Put them into the network configuration of the node that needs them, or give the instance an address.',
+    `The instance has no VIP, so there is no group that could add its ${what}.`,
+    'Add them to the network configuration of the node that needs them, or give the instance a VIP.',
   );
 }

@@ -23,7 +23,7 @@ const name = 'vmac';
 export const vmac: Rule = {
   name,
   sentence:
-    'with --vmac macvlan a use_vmac becomes a resource of a kp2pcm agent, the first member of the group; without it the address moves to the base interface',
+    'with --vmac macvlan, use_vmac becomes an ocf:kp2pcm:vmac resource, the first member of the group; without the option, the VIPs move to the base interface',
   apply(context) {
     const { groups, options } = context;
     const left = groups.flatMap(linesThatLeave);
@@ -49,19 +49,19 @@ export const vmac: Rule = {
         const at = line.directive.span;
         return keyword === 'use_vmac' && options.vmac !== 'macvlan'
           ? report(pacemakerFindings.vmacDropped, {
-              summary: `the addresses of ${group.id} lose their virtual MAC address`,
+              summary: `the VIPs of ${group.id} lose their virtual MAC address`,
               detail:
-                'They get the MAC address of the active node. Neighbours learn it by gratuitous ARP, at the cutover and at every failover.',
+                'The VIPs get the MAC address of the active node. Neighbours learn it by gratuitous ARP, at the cutover and at every failover.',
               at,
-              help: 'to keep it, translate with --vmac macvlan',
+              help: 'to keep the virtual MAC address, translate with --vmac macvlan',
             })
           : report(pacemakerFindings.vmacNotKept, {
-              summary: `${keyword}: the addresses move to the base interface`,
+              summary: `${keyword}: the VIPs move to the base interface`,
               detail:
                 reasons[keyword] ??
-                'kp2pcm creates a macvlan for the interface of an instance only, not for single addresses.',
+                'kp2pcm creates a macvlan interface only for a whole instance, not for single VIPs.',
               at,
-              help: 'read in the report what that means for the cutover',
+              help: 'MIGRATION.md explains what this means for the cutover',
             });
       }),
     };
@@ -92,7 +92,7 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
     origin: createOrigin(
       name,
       'equivalent',
-      `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, under the addresses`,
+      `${Object.values(interfaces)[0] ?? ''} with the virtual MAC address ${mac}, which carries the VIPs`,
       configuredIn({ instances: [instance] }).flatMap(({ directive }) =>
         childrenNamed(directive, 'use_vmac'),
       ),
@@ -111,8 +111,8 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
     return assignOutcome(
       lines,
       'approximate',
-      'Keepalived announced the addresses from the virtual MAC address at intervals, so that switches remember it. Now switches learn it when the address starts, and from each packet that the node sends from it.',
-      `Nothing needs doing unless a switch forgets the address. Then \`pcs resource update ${example?.id} arp_count_refresh=1\` announces an IPv4 address from it again at each monitor.`,
+      'Keepalived sent regular announcements from the virtual MAC address, so that switches remembered it. Switches now learn it when a VIP starts, and from every packet that the node sends from it.',
+      `No action is needed unless a switch forgets the MAC address. In that case, run \`pcs resource update ${example?.id} arp_count_refresh=1\`. The agent then announces an IPv4 VIP from the virtual MAC address at each monitor operation.`,
     );
   };
   return [
@@ -122,7 +122,7 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
           ...assignOutcome(
             childrenNamed(directive, 'use_vmac'),
             'equivalent',
-            `${id} creates the interface, with ${mac}, on the active node. A standby node has none; Keepalived kept one there for its adverts.`,
+            `${id} creates the interface with the MAC address ${mac} on the active node. The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.`,
           ),
           ...refresh(childrenNamed(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
         ]),
@@ -132,7 +132,7 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
       ...assignOutcome(
         [configuration.globals.vmacPrefix.from],
         'equivalent',
-        'The interfaces are named with it, as before.',
+        'As before, the names of the interfaces start with this prefix.',
       ),
       ...refresh(findGlobalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'), keeping),
     ]),
@@ -167,7 +167,7 @@ function stepsFor(leaving: readonly Left[]): ManualStep[] {
   return [
     {
       title: 'Remove static entries for virtual MAC addresses',
-      instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, then the virtual router id) from hosts and switches: the addresses have the MAC address of the node from the cutover on. migrate.sh requires \`--accept-new-mac\`. After the cutover the sysctls arp_ignore and arp_filter of ${[...new Set(held)].join(', ')} are 1, as Keepalived leaves them, until the next boot.`,
+      instruction: `Remove static ARP entries and port security for the virtual MAC addresses (00:00:5e:00:01 or :02, followed by the virtual router ID) from hosts and switches. From the cutover on, the VIPs have the MAC address of the active node. migrate.sh requires \`--accept-new-mac\`. Keepalived leaves the sysctls arp_ignore and arp_filter of ${[...new Set(held)].join(', ')} at 1, and they keep that value until the next boot.`,
       when: 'before',
       from: placesOf(leaving.map(({ line }) => line)),
     },
@@ -176,7 +176,7 @@ function stepsFor(leaving: readonly Left[]): ManualStep[] {
 
 const reasons: Readonly<Record<string, string>> = {
   use_vmac:
-    'A macvlan for the group must have one MAC address on all nodes: give use_vmac to the instance in all files, with the same address.',
+    'The macvlan interface of a group must have the same MAC address on all nodes. Give the instance use_vmac with the same MAC address in all files.',
   use_ipvlan:
-    'An ipvlan has the MAC address of its base interface, so nothing changes for clients. So kp2pcm creates none.',
+    'An ipvlan interface has the MAC address of its base interface, so nothing changes for clients. kp2pcm therefore does not create one.',
 };

@@ -21,7 +21,7 @@ interface CloudCall {
 }
 
 const needsPorts =
-  'It gets the ports of its node from `ocf:heartbeat:openstack-info`: add that as a service with `clone: true`.';
+  'The agent gets the ports of its node from `ocf:heartbeat:openstack-info`, so add that agent as a service with `clone: true`.';
 
 const calls: readonly CloudCall[] = [
   {
@@ -59,14 +59,14 @@ const calls: readonly CloudCall[] = [
   {
     call: /\baz network (?:nic|lb|route-table|public-ip)(?: [a-z-]+)* (?:create|update|delete|add|remove)\b/,
     remark:
-      'Or use an Azure load balancer for the address: `ocf:heartbeat:azure-lb` answers its health probe where the group runs. That agent moves neither an address nor a route itself.',
+      'Alternatively, put the address on an Azure load balancer. `ocf:heartbeat:azure-lb` answers its health probe on the node that runs the group. That agent does not move addresses or routes itself.',
   },
   {
     call: /\baliyun(?:cli)? vpc (?:Create|Delete)RouteEntry\b/i,
     agent: 'aliyun-vpc-move-ip',
     parameters: { address: '', routing_table: '--RouteTableId', interface: '' },
     remark:
-      'It also adds the address to the interface, as a /32, and fails if that exists: in `virtual_ipaddress` the address needs the prefix length of its network.',
+      'The agent also adds the address to the interface as a /32, and fails if that /32 already exists. In `virtual_ipaddress`, give the VIP the prefix length of its network.',
   },
   {
     call: /\baliyun(?:cli)? (?:vpc (?:Una|A)ssociate(?:EipAddress|HaVip)|ecs (?:Una|A)ssignPrivateIpAddresses)\b/i,
@@ -76,7 +76,7 @@ const calls: readonly CloudCall[] = [
     agent: 'ocivip',
     parameters: { secondary_private_ip: '--ip-address', cidr_netmask: '' },
     remark:
-      'It also adds the address to the interface, and fails if that exists: `cidr_netmask` must differ from the prefix length in `virtual_ipaddress`.',
+      'The agent also adds the address to the interface, and fails if it already exists. `cidr_netmask` must therefore differ from the prefix length in `virtual_ipaddress`.',
   },
   {
     call: /\bopenstack (?:floating ip (?:un)?set|server (?:add|remove) floating ip)\b/,
@@ -114,14 +114,14 @@ export function findCloudCall(
 }
 
 export const cloudReason =
-  'The script runs once, and its result is not checked: if it fails, the cloud’s address stays on the previous node.';
+  'The script runs once, and nothing checks its result. If it fails, the cloud address stays on the previous node.';
 
 function wayOf({ agent, parameters = {}, fixed }: CloudCall, script: NotifyScript, owner: string): string {
   if (agent === undefined)
-    return 'The package resource-agents has no agent for this call, so the script stays: check in the cloud after each failover where the address is, or write an agent that monitors it.';
+    return 'The package resource-agents has no agent for this call, so the script stays in use. After each failover, check which node has the address in the cloud, or write an agent that monitors it.';
   const values = Object.entries(parameters).map(([name, option]) => `${name}: ${valueIn(script, option)}`);
   if (fixed) values.push(fixed);
-  return `Use \`ocf:heartbeat:${agent}\`, which checks in the cloud where the address is, and tries again after a failure: in kp2pcm.yaml, under \`services\`, \`cloud-address: { follows: ${owner}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values, remove these lines from the files that kp2pcm reads, and translate again.`;
+  return `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${owner}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. Then remove these lines from the files that kp2pcm reads, and translate again.`;
 }
 
 /** The value of an option in the call, where it is a plain word. */
@@ -142,16 +142,16 @@ export function reportCloudCalls(owner: NotifyOwner, companion: Companion | unde
     const instruction = `${cloudReason} ${wayOf(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
     const from = placesOf(own.map((script) => script.from));
     const finding = report(pacemakerFindings.cloudAddressByScript, {
-      summary: `a notify script moves the cloud’s address of ${owner.name}`,
+      summary: `a notify script moves the cloud address of ${owner.name}`,
       detail: cloudReason,
       at: first.from.directive.span,
       notes: others.map((repeated) => ({ text: 'the same call', at: repeated.from.directive.span })),
       help:
         agent === undefined
-          ? 'resource-agents has no agent for it: the script stays; check where the address is after each failover'
-          : `use ocf:heartbeat:${agent}: the report has the lines for kp2pcm.yaml`,
+          ? 'resource-agents has no agent for this call, so the script stays in use; after each failover, check which node has the address'
+          : `use ocf:heartbeat:${agent}; MIGRATION.md has the lines for kp2pcm.yaml`,
     });
-    const title = `Have the cloud’s address of ${owner.name} monitored`;
+    const title = `Monitor the cloud address of ${owner.name}`;
     return [{ manualSteps: [{ title, instruction, when: 'before', from }], diagnostics: [finding] }];
   });
 }

@@ -25,7 +25,7 @@ import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
 export const preemption: Rule = {
   name: 'preemption',
-  sentence: 'nopreempt becomes stickiness of the group, the default preempt becomes stickiness 0',
+  sentence: 'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
   apply({ groups }) {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
@@ -34,8 +34,8 @@ export const preemption: Rule = {
       const atStart = findMembersPreemptingAtStart(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
-        ? `Stickiness ${stickiness} of the group: it stays where it is when the preferred node returns.`
-        : 'Stickiness 0: the group goes back to the preferred node.';
+        ? `The group has stickiness ${stickiness}, so it stays where it is when the preferred node returns.`
+        : 'The group has stickiness 0, so it fails back to the preferred node.';
       const reason = mixture ? [effect, mixture.example] : [effect];
       return {
         groupMeta: [{ group: group.id, meta: { 'resource-stickiness': String(stickiness) } }],
@@ -56,17 +56,17 @@ export const preemption: Rule = {
 };
 
 const afterStart =
-  'A Keepalived up to 1.4 that starts with state MASTER takes the addresses at once, in spite of nopreempt; in Pacemaker they stay where they are.';
+  'Up to Keepalived 1.4, a node that starts with state MASTER takes the VIPs immediately, even with nopreempt. In Pacemaker, the VIPs stay where they are.';
 
 const stayOrReturn =
-  'Nothing needs doing if they may stay there. Otherwise remove nopreempt on every node, and translate again.';
+  'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';
 
 function returnsAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
   return report(pacemakerFindings.nopreemptAfterStart, {
-    summary: `nopreempt of ${configured.name} does not apply when ${node} starts: state MASTER`,
+    summary: `nopreempt of ${configured.name} does not apply when ${node} starts, because it has state MASTER`,
     detail: afterStart,
     at: configured.preempts.from?.directive.span,
-    help: 'if they should go back to the preferred node, remove nopreempt on every node',
+    help: 'if the VIPs should fail back to the preferred node, remove nopreempt on every node',
   });
 }
 
@@ -99,7 +99,7 @@ function mixtureIn({ source }: MovingGroup, sticky: boolean) {
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
-    wayOut: `Nothing needs doing if the group may ${sticky ? 'stay where it is' : 'go back to the preferred node'}, whichever node that is. Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
+    wayOut: `No action is needed if the group may always ${sticky ? 'stay where it is' : 'fail back to the preferred node'}. Otherwise use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
 }
@@ -110,13 +110,13 @@ function mixtureIn({ source }: MovingGroup, sticky: boolean) {
  */
 function ofInstances(group: string, holding: string, preempting: string, sticky: boolean) {
   const example = sticky
-    ? `A sync group moves only if all of its instances do, and ${holding} never takes the addresses back; neither does Pacemaker.`
-    : `Example: the preferred node returns; in Keepalived ${holding} keeps the whole sync group where it is, Pacemaker moves it back.`;
+    ? `A sync group moves only if all of its instances do, and ${holding} never takes the VIPs back. Pacemaker does not move them back either.`
+    : `Example: the preferred node returns. In Keepalived, ${holding} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
   return {
     example,
     where: 'in all instances of the sync group',
     summary: `in ${group}, ${holding} has nopreempt and ${preempting} does not`,
-    detail: `In Pacemaker the group has one stickiness. ${example}`,
+    detail: `In Pacemaker, the whole group has one stickiness. ${example}`,
     help: 'use nopreempt in all instances of a sync group, or in none',
   };
 }
@@ -124,15 +124,15 @@ function ofInstances(group: string, holding: string, preempting: string, sticky:
 function ofNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
   const [best, example] = sticky
     ? [
-        'The node with the highest priority has it: in Pacemaker no node takes the addresses back.',
-        'Example: a node without nopreempt returns with a higher priority than the active node, or gets one by a weight; Keepalived moves the addresses there, Pacemaker does not.',
+        'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
+        'Example: a node without nopreempt returns with a higher priority than the active node, or gains one through a weight. Keepalived moves the VIPs to that node, but Pacemaker does not.',
       ]
     : [
-        'The node with the highest priority does not have it: in Pacemaker every node takes the addresses back.',
-        'Example: a node with nopreempt returns with a higher priority than the active node, or gets one by a weight; Keepalived does not move the addresses, Pacemaker moves them there.',
+        'The node with the highest priority does not have nopreempt, so in Pacemaker every node takes the VIPs back.',
+        'Example: a node with nopreempt returns with a higher priority than the active node, or gains one through a weight. Keepalived does not move the VIPs, but Pacemaker moves them to that node.',
       ];
   return {
-    example: `Stickiness applies to all nodes; in Keepalived each node has its own setting. ${example}`,
+    example: `Stickiness applies to all nodes, whereas in Keepalived each node has its own setting. ${example}`,
     where: 'on all nodes, with state BACKUP',
     summary: `${group} has nopreempt on some nodes only`,
     detail: `${best} ${example}`,
@@ -153,7 +153,7 @@ const name = 'preempt-delay';
 export const preemptDelay: Rule<PlacementContext> = {
   name,
   sentence:
-    'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers its score',
+    'preempt_delay becomes a cloned agent that sets a node attribute while a node waits, and a location rule that lowers the score of that node',
   apply(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
@@ -184,7 +184,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
     const says =
       delayS > 0
         ? `${attribute} is 1 for ${delayS} s after a start or FAULT, then 0`
-        : `${attribute} is 0: no preempt_delay there`;
+        : `${attribute} is always 0, because these nodes have no preempt_delay`;
     const agent = createPrimitive({
       id: ids.take(`wait-${id}${place === 0 ? '' : `-${first}`}`),
       agent: 'ocf:kp2pcm:preempt-delay',
@@ -202,7 +202,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
       agent,
       nodes,
       cluster,
-      (node) => `${node} has another delay for ${id}, or none`,
+      (node) => `${node} has a different delay for ${id}, or none`,
     );
     // Where a node leaves, the group goes before the agent does, so that no attribute of an active node is left behind.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
@@ -217,7 +217,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
     // A node that has just come has no attribute yet, and must not take the group before the agent has started there.
     operation: 'ne',
     value: '0',
-    origin: createOrigin(name, 'equivalent', 'a node that waits takes the group from no other node', lines),
+    origin: createOrigin(name, 'equivalent', 'a waiting node does not take the group from another node', lines),
   };
   return [{ constraints: [rule] }, ...agents];
 }
@@ -234,27 +234,27 @@ function forbidding(rule: Constraint, on: string): string[] {
 function differences(group: MovingGroup, waits: Waits, { services }: RuleContext): string[] {
   if (waits.length === 0)
     return [
-      'nopreempt on the preferred node applies to all nodes here: the group does not go back by itself, and no node waits',
+      'the preferred node has nopreempt, which applies to all nodes in the cluster, so there is no automatic failback and no node waits',
     ];
   const { effects } = trackingOf(group.source);
   const cases: readonly (readonly [boolean, string])[] = [
     [
       effects.some(({ weight, isNeverUp, isOwn }) => weight !== 0 && !isNeverUp && !isOwn),
-      'where only a weight had lowered the preferred node, the group goes back as soon as the weight is removed',
+      'if only a weight had lowered the score of the preferred node, the group fails back as soon as the weight no longer applies',
     ],
     [
       configuredIn(group.source).some(
         (instance) => instance.state.value === 'MASTER' && instance.preemptDelayMs.value > 0,
       ),
-      'a node that starts with state MASTER waits, where Keepalived up to 1.4 takes the addresses at once',
+      'a node that starts with state MASTER waits, whereas Keepalived up to 1.4 takes the VIPs immediately',
     ],
     [
       services.all.some(({ needing }) => needing.some((needed) => needed.group.id === group.id)),
-      'after a failure of a service that the cluster runs, the group goes back at once',
+      'when a service that the cluster runs has recovered from a failure, the group fails back immediately',
     ],
     [
       group.nodes.length > 2,
-      'where the active node fails while the preferred node waits, another node takes over first, and the preferred one after its delay',
+      'if the active node fails while the preferred node is waiting, a third node takes over first, and the preferred node takes over after its delay',
     ],
   ];
   return cases.flatMap(([isSo, words]) => (isSo ? [words] : []));
@@ -264,29 +264,31 @@ function differences(group: MovingGroup, waits: Waits, { services }: RuleContext
 function returnByHand(group: MovingGroup): string {
   const { id } = group;
   const [best] = computeNodeScores(group).sort((one, other) => other.score - one.score);
-  return `Nothing needs doing if the group may move at these moments. Otherwise put nopreempt (with state BACKUP) on all nodes, translate again, and bring the group back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
+  return `No action is needed if the group may move in these cases. Otherwise set nopreempt and state BACKUP on all nodes, and translate again. You then fail back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
 }
 
+const toSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;
+
 function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly string[]): Contribution {
-  const text = reasons.map((reason) => `${reason[0]?.toUpperCase()}${reason.slice(1)}.`);
+  const text = reasons.map(toSentence);
   const { waiting } = computeBaseScores(group);
   if (isWaiting)
-    text.unshift(`After a start or FAULT a node waits: its score for ${group.id} is ${-waiting} less.`);
+    text.unshift(`A node waits after a start or FAULT. During that time, its score for ${group.id} is lowered by ${-waiting}.`);
   const kind = reasons.length > 0 ? 'approximate' : 'equivalent';
   const wayOut = isWaiting
     ? returnByHand(group)
-    : 'Nothing needs doing if the group is to stay where it is. If it is to go back after the delay, remove nopreempt on every node, and translate again.';
+    : 'No action is needed if the group should stay where it is. If it should fail back after the delay, remove nopreempt on every node, and translate again.';
   const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const outcomes = delays.flatMap(({ from, value }) =>
     value === 0
-      ? assignOutcome([from], 'exact', 'No delay, as in Keepalived.')
+      ? assignOutcome([from], 'exact', 'As in Keepalived, there is no delay.')
       : assignOutcome([from], kind, text.join(' '), wayOut),
   );
   const delay = delays.find(({ from, value }) => from && value > 0);
   if (!delay || reasons.length === 0) return { outcomes };
   const inPart = report(pacemakerFindings.preemptDelayInPart, {
     summary: `preempt_delay does not apply to every failback of ${group.source.name}`,
-    detail: `The difference: ${reasons.join('; ')}.`,
+    detail: reasons.map(toSentence).join(' '),
     at: delay.from?.directive.span,
     help: 'if that matters, use nopreempt and move the group back manually',
   });

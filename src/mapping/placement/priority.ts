@@ -14,7 +14,7 @@ const name = 'priority';
 
 export const priority: Rule = {
   name,
-  sentence: 'a priority becomes a location score of the group on that node; other nodes are excluded',
+  sentence: 'a priority becomes the location score of the group on that node; nodes without the instance are banned',
   apply({ cluster, groups }) {
     return groups.map((group) => {
       const scores = computeNodeScores(group);
@@ -32,7 +32,7 @@ export const priority: Rule = {
           origin: createOrigin(name, fidelity, whyOf(group, entry), from),
         };
       });
-      const why = 'does not configure it: without this rule it would take over when the others fail';
+      const why = 'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
         createOrigin(name, 'exact', `${node} ${why}`, lines),
       );
@@ -48,11 +48,11 @@ export const priority: Rule = {
 };
 
 function whyOf({ id, following }: MovingGroup, { priority: given, score, instance }: NodeScore): string {
-  if (following) return `the same on all nodes, since ${id} follows a resource`;
-  if (!instance) return 'a peer without a file: the score follows from the state of the known node';
+  if (following) return `the same score on all nodes, because ${id} follows a resource`;
+  if (!instance) return 'this peer has no file, so its score is derived from the state of the known node';
   if (given === score) return instance.priority.from ? `priority ${given}` : `priority ${given}, the default`;
   if (given === ownerPriority)
-    return 'priority 255 owns the address: above all other scores, weights included';
+    return 'priority 255 (address owner): higher than all other scores, including weights';
   return score < Number(given)
     ? `priority ${given}, minus the weights of BFD sessions that are never up`
     : `priority ${given}, raised so that no score can fall below zero`;
@@ -68,32 +68,32 @@ function assignPriorityOutcomes(
     const entry = scores.find((candidate) => candidate.node === node);
     const { from, value } = configured.priority;
     if (following) {
-      const reason = `The addresses of ${id} are where ${following.follows.value} is promoted, whatever the priority.`;
+      const reason = `The VIPs of ${id} run where ${following.follows.value} is promoted, regardless of the priority.`;
       return assignOutcome([from], 'equivalent', reason);
     }
     if (differ && entry?.instance !== configured) {
-      const reason = `The group moves as one and follows the priority of ${entry?.instance?.name}, its first instance.`;
+      const reason = `The group moves as a whole and uses the priority of its first instance, ${entry?.instance?.name}.`;
       return assignOutcome([from], 'approximate', reason, samePriority);
     }
     const owner =
       value === ownerPriority
-        ? ' Priority 255 means that the node owns the address; in Pacemaker it only has the highest score.'
+        ? ' Priority 255 means that the node owns the address. In Pacemaker, that node only gets the highest score.'
         : '';
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
     if (!clamps)
       return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const wayOut = `Nothing needs doing if the higher score may decide. For equal nodes, as in Keepalived: ${withinEnds(trackingOf(source).effects)}, and translate again.`;
+    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${withinEnds(trackingOf(source).effects)}, and translate again.`;
     return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, wayOut);
   });
 }
 
 const samePriority =
-  'Nothing needs doing if the group may follow that one. Otherwise give all instances of the sync group the same priority on a node, and translate again.';
+  'No action is needed if the group may use that priority. Otherwise give all instances of the sync group the same priority on each node, and translate again.';
 
 const clampExample =
-  'Example: the active node reaches this limit, then the other node does, too. Keepalived keeps the addresses where they are; Pacemaker moves them to the node with the higher score.';
+  'Example: the active node reaches this limit, and then the other node does too. Keepalived leaves the VIPs where they are, but Pacemaker moves them to the node with the higher score.';
 
-const clampReason = `With weights it can leave the range 1 to 254. Keepalived stops there, so that nodes become equal; scores do not stop. ${clampExample}`;
+const clampReason = `Weights can push the priority outside the range 1 to 254. Keepalived limits it to that range, so nodes can become equal. Pacemaker’s scores have no such limit. ${clampExample}`;
 
 /** Members of a sync group whose priority on some node differs from the first member's. */
 function differingPriorities(group: MovingGroup): Diagnostic[] {
@@ -106,10 +106,10 @@ function differingPriorities(group: MovingGroup): Diagnostic[] {
     if (!differing) return [];
     const { priority: given, directive } = differing.configured;
     return report(pacemakerFindings.prioritiesDifferInSyncGroup, {
-      summary: `on ${differing.node}, ${instance} has another priority than ${anchor?.name} in the same sync group`,
-      detail: `The group ${group.id} moves as one, and follows the priority of ${anchor?.name}.`,
+      summary: `on ${differing.node}, ${instance} has a different priority from ${anchor?.name} in the same sync group`,
+      detail: `The group ${group.id} moves as a whole and uses the priority of ${anchor?.name}.`,
       at: (given.from ?? directive).directive.span,
-      help: 'give all members of a sync group the same priority on a node',
+      help: 'give all members of a sync group the same priority on each node',
     });
   });
 }
@@ -132,8 +132,8 @@ function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
   if (!meeting) return [];
   return [
     report(pacemakerFindings.clampLost, {
-      summary: `weights can take ${source.name} below 1 or above 254 on more than one node`,
-      detail: `Keepalived stops there, so that the nodes become equal and none takes over from the other. Scores do not stop, so that the node with the higher one takes over. ${clampExample}`,
+      summary: `weights can take the priority of ${source.name} below 1 or above 254 on more than one node`,
+      detail: `Keepalived limits the priority to that range, so the nodes become equal and neither takes over. Pacemaker’s scores have no such limit, so the node with the higher score takes over. ${clampExample}`,
       at: meeting[0]?.at,
       help: withinEnds(effects),
     }),
@@ -142,6 +142,6 @@ function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
 
 function withinEnds(effects: readonly TrackEffect[]): string {
   return effects.some(({ kind, weight }) => kind === 'file' && weight !== 0)
-    ? 'write only values into tracked files with which the sums stay between 1 and 254'
+    ? 'keep the values in tracked files so small that the effective priorities stay between 1 and 254'
     : 'choose priorities and weights whose sums stay between 1 and 254';
 }
