@@ -79,7 +79,10 @@ const readerReasons: Record<ReaderLine['kind'], readonly [effective: string, idl
     'Keepalived logs that there is no file to read and continues.',
   ],
   condition: ['The line applies on this node.', 'The condition is not true on any of the given nodes.'],
-  sequence: ['The line is read once for each value of the sequence.', 'Keepalived logs an error and ignores the line.'],
+  sequence: [
+    'The line is read once for each value of the sequence.',
+    'Keepalived logs an error and ignores the line.',
+  ],
 };
 
 function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate {

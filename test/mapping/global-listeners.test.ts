@@ -33,7 +33,9 @@ it.each([
   'with %s nobody is told that nothing happens when an instance without an address changes',
   (line, lost) => {
     const { diagnostics } = translate(line, { id: 1 }, bare);
-    expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(`state changes of the instance by ${lost}.`);
+    expect(diagnostics.find(({ code }) => code === 'KP115')?.detail).toContain(
+      `state changes of the instance by ${lost}.`,
+    );
   },
 );
 

@@ -30,7 +30,8 @@ const recovery = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
 export const instance: Rule = {
   name,
-  sentence: 'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
+  sentence:
+    'a vrrp_instance becomes a resource group of its VIPs; the instances of a sync group share one resource group',
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
     const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(configuredIn);
@@ -141,7 +142,11 @@ function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleO
   return [
     ...assignOutcome([directive], 'manual', `${hand}.`, wayOut),
     ...assignOutcome(lines, 'manual', `${hand}. Those commands do not cover this line.`, wayOut),
-    ...assignOutcome(carried, 'not-needed', `${hand}. Those commands cover everything that the cluster needs from this line.`),
+    ...assignOutcome(
+      carried,
+      'not-needed',
+      `${hand}. Those commands cover everything that the cluster needs from this line.`,
+    ),
     ...assignOutcome([priority.from], 'equivalent', `${hand}. Those commands set a score for each priority.`),
   ];
 }
@@ -204,7 +209,8 @@ function linesOfGroup(directive: BoundDirective): BoundDirective[] {
 
 export const syncGroup: Rule = {
   name: 'sync-group',
-  sentence: 'a vrrp_sync_group becomes one resource group, so its members either all run on the same node or do not run at all',
+  sentence:
+    'a vrrp_sync_group becomes one resource group, so its members either all run on the same node or do not run at all',
   apply(context) {
     return {
       outcomes: assignSyncGroupOutcomes(context),
@@ -222,7 +228,8 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
       const { directive, countsMemberWeights } = configured;
       const id = ids.get(configured);
       const lines = [directive, ...childrenNamed(directive, 'group'), ...entriesOf(directive, 'group')];
-      if (id === undefined) return assignOutcome(lines, 'not-needed', 'No member of this sync group has a VIP.');
+      if (id === undefined)
+        return assignOutcome(lines, 'not-needed', 'No member of this sync group has a VIP.');
       return [
         ...assignOutcome(
           lines,

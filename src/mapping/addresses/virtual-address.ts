@@ -70,7 +70,8 @@ function lossesOf({ address: { first: address }, leaves, interfaces }: MovingAdd
   }
   if (address.unusual.includes('use_vmac'))
     losses.push({
-      reason: 'The VIP loses the virtual MAC address that its entry requests, and moves to the base interface.',
+      reason:
+        'The VIP loses the virtual MAC address that its entry requests, and moves to the base interface.',
       wayOut:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
@@ -422,7 +423,9 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
           'create the resource right after the migration',
         ),
       ],
-      manualSteps: [{ title: `Create the second resource for ${what}`, instruction, when: 'after', from: placesOf(from) }],
+      manualSteps: [
+        { title: `Create the second resource for ${what}`, instruction, when: 'after', from: placesOf(from) },
+      ],
     };
   });
 }

@@ -20,7 +20,8 @@ const name = 'failure-detection';
 
 export const failureDetection: Rule = {
   name,
-  sentence: 'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
+  sentence:
+    'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
   apply(context) {
     const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
     const told = context.options.companion?.cluster.tokenMs;
@@ -71,7 +72,12 @@ export const failureDetection: Rule = {
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
-  origin: createOrigin(name, 'equivalent', 'without this delay, half of all failovers take a second longer', []),
+  origin: createOrigin(
+    name,
+    'equivalent',
+    'without this delay, half of all failovers take a second longer',
+    [],
+  ),
 };
 
 /** Corosync's default. With fencing, a shorter token gets a node switched off that has only paused. */

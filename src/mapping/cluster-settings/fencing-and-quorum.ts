@@ -235,7 +235,8 @@ function policyFor(context: RuleContext): Choice {
   }
   const areTwo = cluster.nodes.length <= 2;
   if (areTwo && !isFencingEnabled(context)) {
-    const why = 'two nodes without fencing: as with Keepalived, one node can run the VIPs alone, even at boot';
+    const why =
+      'two nodes without fencing: as with Keepalived, one node can run the VIPs alone, even at boot';
     return { policy: 'ignore', why, fidelity: 'equivalent' };
   }
   const why = areTwo

@@ -17,7 +17,8 @@ const name = 'transport';
 
 export const transport: Rule = {
   name,
-  sentence: 'the source addresses and peers of VRRP become Corosync’s node addresses, and Corosync’s encryption replaces VRRP authentication',
+  sentence:
+    'the source addresses and peers of VRRP become Corosync’s node addresses, and Corosync’s encryption replaces VRRP authentication',
   apply({ cluster, options }) {
     const lines = cluster.configurations.flatMap(({ instances }) =>
       instances.map(({ sourceAddress }) => sourceAddress.from),
@@ -45,7 +46,8 @@ function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[
     from?.directive.words[0].value === 'unicast_src_ip'
       ? 'This is the node’s own address. Corosync uses it for a link.'
       : 'This is the source address of multicast adverts. kp2pcm proposes it for a Corosync link.';
-  const unlinked = 'Corosync does not use this address. It has other links, or it resolves the names of the nodes.';
+  const unlinked =
+    'Corosync does not use this address. It has other links, or it resolves the names of the nodes.';
   const others = childrenNamed(directive, 'unicast_src_ip', 'mcast_src_ip').filter((line) => line !== from);
   const authentication = [...walkBound(childrenNamed(directive, 'authentication', 'auth_hmac'))];
   return [
@@ -65,7 +67,11 @@ function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[
             'equivalent',
             'This is the address of another node, with which Corosync communicates.',
           )
-        : assignOutcome([peer.from], 'not-needed', 'This is the node’s own address, and a node is not its own peer.'),
+        : assignOutcome(
+            [peer.from],
+            'not-needed',
+            'This is the node’s own address, and a node is not its own peer.',
+          ),
     ),
     ...assignOutcome(
       authentication.filter(({ verdict }) => !verdict),
@@ -173,7 +179,8 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
 /** What looks like an address is none, also where it could be looked up as a name. */
 function notAnAddress(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
-  if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text)) return 'refers to the local host on every node';
+  if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text))
+    return 'refers to the local host on every node';
   // The resolver takes every name that ends with a number for an IPv4 address.
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }

@@ -5,7 +5,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { topLevel: ['use_pid_dir'] },
     kind: 'not-needed',
-    reason: 'This line put Keepalived’s PID files into a separate directory. The cluster daemons do not need that, because systemd keeps track of them.',
+    reason:
+      'This line put Keepalived’s PID files into a separate directory. The cluster daemons do not need that, because systemd keeps track of them.',
   },
   {
     keywords: { topLevel: ['instance'] },
@@ -210,7 +211,8 @@ export const daemonOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_instance: ['unicast_fault_no_peer'] },
     kind: 'not-needed',
-    reason: 'This line put the instance into FAULT if it had no unicast peers. The cluster always has a list of its nodes.',
+    reason:
+      'This line put the instance into FAULT if it had no unicast peers. The cluster always has a list of its nodes.',
   },
   {
     keywords: { vrrp_instance: ['kernel_rx_buf_size'] },

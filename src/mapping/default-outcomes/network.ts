@@ -105,7 +105,8 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_instance: ['virtual_router_id'] },
     kind: 'not-needed',
-    reason: 'This ID distinguished virtual routers on the same network. The cluster identifies resource groups by their names.',
+    reason:
+      'This ID distinguished virtual routers on the same network. The cluster identifies resource groups by their names.',
   },
   {
     keywords: { vrrp_instance: ['use_vmac', 'use_vmac_addr'] },
@@ -119,7 +120,8 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_instance: ['vmac_xmit_base'] },
     kind: 'not-needed',
-    reason: 'This line made Keepalived send adverts from the base interface instead of the virtual MAC interface. The cluster sends no adverts.',
+    reason:
+      'This line made Keepalived send adverts from the base interface instead of the virtual MAC interface. The cluster sends no adverts.',
   },
   {
     keywords: { vrrp_instance: ['use_ipvlan'] },

@@ -22,7 +22,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
       ],
     },
     kind: 'equivalent',
-    reason: 'This line configured the mail about state changes. The Pacemaker alert that now sends the mail uses the same setting.',
+    reason:
+      'This line configured the mail about state changes. The Pacemaker alert that now sends the mail uses the same setting.',
     otherKinds: ['approximate', 'not-needed'],
     otherKindsByPath: { 'global_defs/notification_email': ['approximate', 'manual', 'not-needed'] },
   },
@@ -33,7 +34,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
       vrrp_instance: ['smtp_alert'],
     },
     kind: 'approximate',
-    reason: 'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
+    reason:
+      'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
     workaround:
       'No action is needed unless you need mail about the other state changes. In that case, send it from notify_backup and notify_fault of the instance, and translate again. The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
     otherKinds: ['not-needed'],
@@ -107,7 +109,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     kind: 'manual',
     reason:
       'Keepalived answered SNMP queries about its instances. Pacemaker has no SNMP agent for them, so the queries get no answer.',
-    workaround: 'Change your monitoring to run `crm_mon --output-as=xml` on a node, or to use a check that is based on this command.',
+    workaround:
+      'Change your monitoring to run `crm_mon --output-as=xml` on a node, or to use a check that is based on this command.',
   },
   {
     keywords: { global_defs: ['enable_dbus'] },
@@ -120,7 +123,8 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { global_defs: ['dbus_service_name', 'dbus_no_interface_name'] },
     kind: 'not-needed',
-    reason: 'This line set a name that Keepalived used on D-Bus. The cluster has no D-Bus interface (see enable_dbus).',
+    reason:
+      'This line set a name that Keepalived used on D-Bus. The cluster has no D-Bus interface (see enable_dbus).',
   },
   {
     keywords: { global_defs: ['script_user'] },

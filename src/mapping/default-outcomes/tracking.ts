@@ -16,7 +16,8 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { topLevel: ['interface_up_down_delays'] },
     kind: 'approximate',
-    reason: 'Keepalived ignored a change of the link state until this time had passed. The cluster reacts as soon as it detects the change.',
+    reason:
+      'Keepalived ignored a change of the link state until this time had passed. The cluster reacts as soon as it detects the change.',
     workaround: (names) =>
       `To make a node wait after its link comes up again, set preempt_delay in the instance and translate again. To ignore short outages of a link, track a vrrp_script that reads /sys/class/net/${names.interface}/carrier and has a \`fall\` count.`,
   },
@@ -123,7 +124,8 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
   {
     keywords: { vrrp_script: ['weight'] },
     kind: 'equivalent',
-    reason: 'A location rule with the same weight uses the result. With weight 0, a node on which the command fails cannot hold the VIPs.',
+    reason:
+      'A location rule with the same weight uses the result. With weight 0, a node on which the command fails cannot hold the VIPs.',
     otherKinds: ['exact', 'approximate', 'not-needed'],
   },
   {

@@ -128,7 +128,8 @@ function assignStrictModeOutcomes(
   const dropping = concerned.filter(
     (instance) => !instance.accepts.value && !isOwner(instance) && instance.addresses.length > 0,
   );
-  const adverts = 'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
+  const adverts =
+    'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
   if (concerned.some(({ strict }) => !strict.value))
     return assignOutcome(
       [line],
@@ -194,7 +195,11 @@ export const promoteSecondaries: Rule = {
         if (from === undefined || !carried.has(from))
           return value
             ? []
-            : assignOutcome([from], 'ignored', 'Keepalived ignores this line, because a virtual interface has this setting anyway.');
+            : assignOutcome(
+                [from],
+                'ignored',
+                'Keepalived ignores this line, because a virtual interface has this setting anyway.',
+              );
         const reason = value
           ? `${made?.id} sets the sysctl of the interface while the cluster runs on the node, as Keepalived did, and resets it when the cluster stops.`
           : `Keepalived ignored this line, because a virtual interface has this setting anyway. The VIPs move to the base interface. ${made?.id} sets the sysctl there while the cluster runs on the node, and resets it when the cluster stops.`;

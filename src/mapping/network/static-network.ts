@@ -207,7 +207,13 @@ export const staticEntries: Rule = {
           why: 'adds the static addresses, routes and rules',
           node,
         },
-        { path: staticUnitPath, mode: '0644', content: staticUnit, why: 'systemd unit that runs the script for the static entries', node },
+        {
+          path: staticUnitPath,
+          mode: '0644',
+          content: staticUnit,
+          why: 'systemd unit that runs the script for the static entries',
+          node,
+        },
         ...networkd.map(({ interface: link, content }) => ({
           path: `${networkdDirectory}/${link}.conf`,
           mode: '0644' as const,

@@ -339,7 +339,11 @@ function inGroup<Entry extends Route | RoutingRule>(
       tracked
         ? `If the ${kind} is deleted, the cluster adds it again without a failover.`
         : `As before, nothing happens if the ${kind} is deleted.`,
-      ...(isEverywhere ? [] : [`The ${kind} is configured only on ${nodes.join(', ')}. On other nodes the resource does nothing.`]),
+      ...(isEverywhere
+        ? []
+        : [
+            `The ${kind} is configured only on ${nodes.join(', ')}. On other nodes the resource does nothing.`,
+          ]),
       ...(unused.length > 0 ? [`The kernel does not use ${unused.join(' and ')}, so it is left out.`] : []),
     ];
     return { resource, outcomes: assignOutcome(from, tracked ? 'equivalent' : 'exact', reasons.join(' ')) };

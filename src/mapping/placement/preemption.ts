@@ -25,7 +25,8 @@ import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 
 export const preemption: Rule = {
   name: 'preemption',
-  sentence: 'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
+  sentence:
+    'nopreempt becomes a high resource-stickiness of the group, and preempt (the default) becomes resource-stickiness 0',
   apply({ groups }) {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
@@ -217,7 +218,12 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
     // A node that has just come has no attribute yet, and must not take the group before the agent has started there.
     operation: 'ne',
     value: '0',
-    origin: createOrigin(name, 'equivalent', 'a waiting node does not take the group from another node', lines),
+    origin: createOrigin(
+      name,
+      'equivalent',
+      'a waiting node does not take the group from another node',
+      lines,
+    ),
   };
   return [{ constraints: [rule] }, ...agents];
 }
@@ -273,7 +279,9 @@ function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly 
   const text = reasons.map(toSentence);
   const { waiting } = computeBaseScores(group);
   if (isWaiting)
-    text.unshift(`A node waits after a start or FAULT. During that time, its score for ${group.id} is lowered by ${-waiting}.`);
+    text.unshift(
+      `A node waits after a start or FAULT. During that time, its score for ${group.id} is lowered by ${-waiting}.`,
+    );
   const kind = reasons.length > 0 ? 'approximate' : 'equivalent';
   const wayOut = isWaiting
     ? returnByHand(group)

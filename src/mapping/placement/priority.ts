@@ -14,7 +14,8 @@ const name = 'priority';
 
 export const priority: Rule = {
   name,
-  sentence: 'a priority becomes the location score of the group on that node; nodes without the instance are banned',
+  sentence:
+    'a priority becomes the location score of the group on that node; nodes without the instance are banned',
   apply({ cluster, groups }) {
     return groups.map((group) => {
       const scores = computeNodeScores(group);
@@ -32,7 +33,8 @@ export const priority: Rule = {
           origin: createOrigin(name, fidelity, whyOf(group, entry), from),
         };
       });
-      const why = 'does not configure the instance; without this ban it would take over when the other nodes fail';
+      const why =
+        'does not configure the instance; without this ban it would take over when the other nodes fail';
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
         createOrigin(name, 'exact', `${node} ${why}`, lines),
       );
