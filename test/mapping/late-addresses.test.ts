@@ -14,7 +14,7 @@ it('says that the last of many addresses is up late, and where the list begins',
   const [found, ...others] = said(20);
   expect(others).toEqual([]);
   expect(found?.summary).toBe(
-    'after a node failure the last of the 20 addresses of VI_1 is up about 3.8 s after the first',
+    'after a node failure the last of the 20 VIPs of VI_1 is up about 3.8 s after the first',
   );
   expect(found?.at).toMatchObject({ file: 'lb1.conf', line: 6 });
   expect(found?.help).toMatch(/--addresses migrating/);

@@ -167,7 +167,7 @@ describe('the addresses of Corosync’s links', () => {
     ['KP462', '::1', 'fd00::2', '::1 is a loopback address'],
     ['KP462', '224.0.0.18', '10.0.0.2', '224.0.0.18 is a multicast'],
     ['KP462', 'localhost', '10.0.0.2', 'localhost refers to the local host on every node'],
-    ['KP463', '203.0.113.1', '10.0.0.2', '203.0.113.1 is a virtual address'],
+    ['KP463', '203.0.113.1', '10.0.0.2', '203.0.113.1 is a VIP'],
     ['KP464', '10.7.0.2', '10.0.0.2', '10.7.0.2 is given for lb1, but lb2 sends its adverts from it'],
   ])('are checked in kp2pcm.yaml: %s, %s and %s', (code, lb1, lb2, summary) => {
     const companion = companionOf(

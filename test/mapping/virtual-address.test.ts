@@ -60,7 +60,7 @@ describe('addresses', () => {
       .map(({ reason }) => reason);
     expect(reasons).toHaveLength(2);
     for (const reason of reasons ?? []) {
-      expect(reason).toContain("An earlier line's prefix length will apply");
+      expect(reason).toContain('An earlier line has a different prefix length, which will apply');
       expect(reason).toContain('Label eth0:x is left out: the label must be the same on all nodes');
     }
   });
@@ -227,11 +227,11 @@ describe('addresses', () => {
     ]);
     const refused = diagnostics.filter(({ code }) => code === 'KP364').map(({ summary }) => summary);
     expect(refused).toEqual([
-      'no node has 10.0.0.5: the kernel refuses it with autojoin',
-      'no node has fd00::5: the kernel refuses it with mngtmpaddr',
+      'no node holds 10.0.0.5, because the kernel rejects it with autojoin',
+      'no node holds fd00::5, because the kernel rejects it with mngtmpaddr',
     ]);
     const other = plan?.fates.find(({ file, path }) => file === 'n2.conf' && path.includes('10.0.1.5'));
-    expect(other?.reason).toContain("The first node's options will apply");
+    expect(other?.reason).toContain('The first node has a different set of options, which will apply');
   });
 });
 
