@@ -266,7 +266,7 @@ class Watcher:
         if lasting and self.is_idle(cluster):
             self.differences = set()
             for resource in lasting:
-                syslog.syslog("%s: Pacemaker's status is wrong for this node, and is refreshed" % resource)
+                syslog.syslog("%s: Pacemaker's status is wrong for this node; refreshing it" % resource)
                 self.ask("crm_resource", "--refresh", "--resource", resource, "--node", self.node)
         return bool(self.differences)
 

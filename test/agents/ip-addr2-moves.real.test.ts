@@ -133,7 +133,7 @@ describe.skipIf(!isPossible)('the migration of ocf:kp2pcm:vip', () => {
       host.run(['sh', '-c', `echo ${value} >/proc/sys/net/ipv6/conf/eth1/disable_ipv6`]);
     const monitor = () => call(host, 'monitor', { ...list, CRM_meta_interval: '10000' });
     forbid(1);
-    expect(call(host, 'migrate_from', list).log).toContain('cannot be added');
+    expect(call(host, 'migrate_from', list).log).toContain('could not add');
     expect(monitor()).toMatchObject({ status: success, log: '' });
     forbid(0);
     expect(monitor().status).toBe(success);
@@ -192,7 +192,7 @@ d; }' | ${real} "$@"
     call(host, 'start', parameters);
     expect(stopWithout(host, 'del|change', parameters)).toMatchObject({
       status: failed,
-      log: expect.stringMatching(/still there: .*198\.51\.100\.1\/24.*not permitted/),
+      log: expect.stringMatching(/could not remove the VIPs: .*198\.51\.100\.1\/24.*not permitted/),
     });
     expect(ownOf(host)).toEqual(['198.51.100.1/24']);
   });

@@ -47,7 +47,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with a list', () => {
     const list = '198.51.100.1/24 198.51.100.2/24 198.51.100.3/24';
     expect(call(host, 'monitor', list)).toMatchObject({
       status: 1,
-      log: expect.stringContaining('ocf-exit-reason:missing: 198.51.100.3/24%eth0'),
+      log: expect.stringContaining('ocf-exit-reason:VIPs are missing: 198.51.100.3/24%eth0'),
     });
     expect(call(host, 'start', list).status).toBe(0);
     expect(ownOf(host)).toEqual(list.split(' '));
@@ -162,7 +162,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     expect(call(host, 'monitor', parameters).status).toBe(notRunning);
     expect(call(host, 'start', parameters)).toMatchObject({
       status: success,
-      log: expect.stringContaining('with other options'),
+      log: expect.stringContaining('with different options'),
     });
     expect(call(host, 'monitor', parameters).status).toBe(success);
     expect(call(host, 'stop', parameters).status).toBe(success);
@@ -213,7 +213,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     const started = call(host, 'start', { ...settings, ip: '192.0.2.10' });
     expect(started).toMatchObject({
       status: failed,
-      log: expect.stringContaining('cannot be added: 192.0.2.10/24%eth0'),
+      log: expect.stringContaining('could not add 192.0.2.10/24%eth0'),
     });
     expect(call(host, 'start', { ...settings, nic: 'none' }).status).toBe(failed);
     expect(call(host, 'monitor', { ...settings, nic: 'none' }).status).toBe(notRunning);
@@ -225,7 +225,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     host.ip(['address add 2001:db8::9/64 dev far0 nodad']);
     const parameters = { ip: '2001:db8::9', cidr_netmask: '64', nic: 'eth0' };
     const { status, log } = call(host, 'start', parameters);
-    expect({ status, log }).toEqual({ status: failed, log: expect.stringContaining('another host has') });
+    expect({ status, log }).toEqual({ status: failed, log: expect.stringContaining('another host already uses') });
     expect(call(host, 'monitor', parameters).status).toBe(notRunning);
   });
 

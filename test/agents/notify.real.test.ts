@@ -201,8 +201,8 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expect(recorded(0)).toEqual([]);
     const log = () => (existsSync(join(folder, 'log')) ? readFileSync(join(folder, 'log'), 'utf8') : '');
     for (const said of [
-      /notify does not run: no such user or group here: no-such-user/,
-      /not there or not executable: .*missing/,
+      /notify was not run, because this node has no such user or group: no-such-user/,
+      /the script is missing or not executable: .*missing/,
     ]) {
       for (let tries = 0; tries < 100 && !said.test(log()); tries++) pause(100);
       expect(log()).toMatch(said);

@@ -49,13 +49,13 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
   it.each(['/bin/sh', '/bin/bash'])('waits from its start until the delay has passed: %s', (shell) => {
     expect(stage.call('start', {}, shell)).toMatchObject({
       status: 0,
-      log: expect.stringContaining('waits for 60 s'),
+      log: expect.stringContaining('delay of 60 s has started'),
     });
     stage.monitor({}, shell);
     hasWaited(55);
     expect(stage.monitor({}, shell)).toEqual({ status: statuses.running, log: '' });
     hasWaited(60);
-    expect(stage.monitor({}, shell).log).toMatch(/waits no longer/);
+    expect(stage.monitor({}, shell).log).toMatch(/delay is over/);
     stage.monitor({}, shell);
     expect(stage.attributes()).toEqual(['1', '1', '1', '0', '0']);
   });
@@ -71,7 +71,7 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
     expect(stage.attributes()).toEqual(['0']);
   });
 
-  it('waits no longer when the node gets an address, also after that has gone again', () => {
+  it('delay is over when the node gets an address, also after that has gone again', () => {
     stage.call('start');
     gets('192.0.2.1');
     stage.monitor();

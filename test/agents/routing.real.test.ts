@@ -96,7 +96,7 @@ describe.skipIf(!isPossible)('the agents ocf:kp2pcm:ip-route and ocf:kp2pcm:rule
       expect(answer('monitor')).toBe(notRunning);
       const recurring = () =>
         host.call(agent, 'monitor', 'deleted', { ...parameters, CRM_meta_interval: '10000' });
-      expect(recurring()).toMatchObject({ status: success, log: expect.stringContaining('is added again') });
+      expect(recurring()).toMatchObject({ status: success, log: expect.stringContaining('was added again') });
       expect(answer('monitor')).toBe(success);
       expect(answer('stop')).toBe(success);
       expect(recurring().status).toBe(notRunning);

@@ -131,7 +131,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     await stage.told('b', ['0', '3', '0', '3']);
   });
 
-  it('writes the first value where there is no file, or over it, and into nothing that is not a plain file', () => {
+  it('writes the first value where there is no file, or over it, and into nothing that is not a regular file', () => {
     stage.start('a', { file, init: '-12' });
     expect(readFileSync(file, 'utf8')).toBe('-12\n');
     write('5\n');
@@ -145,7 +145,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
     mkdirSync(file);
     expect(stage.of('start', 'a', { file, init: '4', overwrite: 'true' })).toMatchObject({
       status: 0,
-      log: expect.stringContaining('not a plain file'),
+      log: expect.stringContaining('not a regular file'),
     });
   });
 

@@ -179,7 +179,7 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vmac', () => {
     expect(call(host, 'monitor', parameters).status).toBe(notRunning);
     expect(call(host, 'start', parameters)).toMatchObject({
       status: failed,
-      log: expect.stringContaining('vrrp.51 is there'),
+      log: expect.stringContaining('vrrp.51 already exists'),
     });
   });
 

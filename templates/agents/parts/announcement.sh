@@ -7,12 +7,12 @@ arp_count_refresh=${OCF_RESKEY_arp_count_refresh:-0}
 pid_file=$state_folder/$agent-$id.pid
 
 announcement_parameters() {
-  parameter arp_interval integer 200 'Interval of announcements' \
-    'Milliseconds between announcements.'
-  parameter arp_count integer 5 'Number of announcements' \
-    'How often an address is announced when it starts, by gratuitous ARP or unsolicited neighbour advertisements.'
-  parameter arp_count_refresh integer 0 'Number of announcements at a monitor' \
-    'How often an address is announced again at each monitor.'
+  parameter arp_interval integer 200 'Interval between announcements' \
+    'Milliseconds between two announcements (gratuitous ARP or unsolicited neighbour advertisements).'
+  parameter arp_count integer 5 'Announcements at start' \
+    'How many times each VIP is announced when the resource starts.'
+  parameter arp_count_refresh integer 0 'Announcements at each monitor' \
+    'How many times each VIP is announced again at each monitor operation.'
 }
 
 need_numbers() { # NUMBER...

@@ -14,7 +14,7 @@ check_command() {
       if [ "$value" != 0 ]; then log "the script has no valid #! line and counts as a success, as in Keepalived: $command"; fi
       count_result 0 'the script cannot be run'
       ;;
-    *) count_result "$((status != 0))" "${problem:-the script ended with $status}" ;;
+    *) count_result "$((status != 0))" "${problem:-the script exited with status $status}" ;;
   esac
 }
 
@@ -30,7 +30,7 @@ run_command() { # COMMAND ARGUMENT ...
   if [ "$((now - started_at + 1))" -lt "$(to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
   # A child may have ignored SIGTERM.
   kill -s KILL -- "-$process_group"
-  problem='the script took too long'
+  problem='the script timed out'
   echo "$process_group killed" >"$run_file"
 }
 
@@ -82,7 +82,7 @@ read_tracked_file() { # PATH
     unusable) if [ "$memory" = - ]; then memory=0; fi ;;
     *) memory=$number ;;
   esac
-  change_value "$(score_of_number "$memory")" "the file has the number $memory"
+  change_value "$(score_of_number "$memory")" "the file contains the number $memory"
 }
 
 # Reads as Keepalived does: strtol with base 0 on the first 127 bytes. A number beyond 32 bits is unusable.
@@ -117,9 +117,9 @@ write_first_number() { # FILE
   # what the application has written.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
-    say "not a plain file, so nothing is written: $1"
+    say "the initial value is not written, because this is not a regular file: $1"
   elif ! new=$(mktemp "$1.XXXXXX" 2>/dev/null) || ! printf '%s\n' "$init" >"$new" || ! mv -fT -- "$new" "$1"; then
-    say "could not write the first number into $1"
+    say "could not write the initial value to $1"
   fi
 }
 
@@ -142,7 +142,7 @@ check_process() {
     delay=${OCF_RESKEY_terminate_delay:-0}
   fi
   memory=$count
-  change_value_after "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" "$count processes run"
+  change_value_after "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" "$count processes are running"
 }
 
 # Compares as Keepalived does. A zombie does not count.

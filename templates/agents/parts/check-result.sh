@@ -75,7 +75,7 @@ verify_attribute() {
   verified_at=$now
   stored=$(timeout 5 crm_attribute --type status --node "$(own_node)" --name "$name" --query --quiet --default none) || return 0
   if [ "$stored" = "$value" ]; then return; fi
-  log "Pacemaker has lost the attribute $name, which is sent again"
+  log "Pacemaker has lost the attribute $name; sending it again"
   reported=-
   report_value
   attrd_updater --refresh

@@ -4,7 +4,7 @@ script_umask=${OCF_RESKEY_umask:-0177}
 
 umask_parameter() {
   parameter umask string 0177 'Umask of scripts' \
-    "The umask that scripts inherit, in octal. The default is Keepalived's."
+    "The umask that the scripts inherit, in octal. The default is the same as in Keepalived."
 }
 
 need_umask() {
@@ -56,7 +56,7 @@ case $1 in */*) ;; *)
   done
   unset IFS ;;
 esac
-if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing "not there or not executable"; fi
+if [ ! -f "$kp_file" ] || [ ! -x "$kp_file" ]; then give_up missing "the script is missing or not executable"; fi
 if [ -r "$kp_file" ]; then
   IFS= read -r kp_line <"$kp_file"
   case $kp_line in
@@ -64,8 +64,8 @@ if [ -r "$kp_file" ]; then
     "#!"*) read -r kp_interpreter kp_line <<END
 ${kp_line#??}
 END
-      [ -x "$kp_interpreter" ] || give_up unrunnable "not run, as in Keepalived, because it has no valid #! line" ;;
-    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable "not run, as in Keepalived, because it has no valid #! line" ;;
+      [ -x "$kp_interpreter" ] || give_up unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
+    *) grep -qs libmagic /usr/sbin/keepalived || give_up unrunnable "the script has no valid #! line and is not run, as in Keepalived" ;;
   esac
 fi
 exec "$@" 3>&-'

@@ -14,8 +14,8 @@ nodes=${OCF_RESKEY_nodes:-}
 
 nodes_parameter() {
   parameter nodes string '' 'Only on these nodes' \
-    'Names of the nodes that have it, with blanks between. On others the resource runs and does nothing: so the members of a
-group can differ between nodes. If empty: all nodes.'
+    'Names of the nodes that get the entry, separated by spaces. On other nodes the resource runs but does nothing, so that one
+resource group can have different entries on each node. If empty, all nodes get the entry.'
 }
 
 need_family() {
@@ -76,7 +76,7 @@ add() { # WORD ...
     problem=$(change add "$@" 2>&1) || not_taken
   fi
   added=$(new_lines "$(shown)" "$before")
-  problem='it is not among those that ip shows'
+  problem='ip does not list it after it was added'
   if [ -n "$added" ]; then write_state "$added"; else not_taken; fi
 }
 
@@ -95,14 +95,14 @@ is_there_alone() { # WORD ...
 
 not_taken() {
   write_state absent
-  fail "the kernel does not take $entry: $problem"
+  fail "could not add $entry: $problem"
 }
 
 remove() { # WORD ...
   [ -f "$state_file" ] || return 0
   if ! is_absent; then
     problem=$(change del "$@" 2>&1)
-    if is_shown; then fail "$entry is still there: $problem"; fi
+    if is_shown; then fail "could not remove $entry: $problem"; fi
   fi
   rm -f "$state_file"
 }
@@ -127,5 +127,5 @@ is_started() {
   lock_state
   [ -f "$state_file" ] || return 1
   had=$(cat "$state_file")
-  if (start); then say "$entry had gone, and is added again"; else write_state "$had" && return 1; fi
+  if (start); then say "$entry had disappeared and was added again"; else write_state "$had" && return 1; fi
 }

@@ -7,7 +7,7 @@ is_name() {
 }
 
 need_name() {
-  is_name "$name" || invalid "name must be letters, digits, '_', '.' and '-': $name"
+  is_name "$name" || invalid "name must be made of letters, digits, '_', '.' and '-': $name"
 }
 
 set_attribute() { # VALUE

@@ -81,7 +81,7 @@ how_to_call() { # WHAT-IT-DOES EXAMPLE
   cat <<END
 usage: $agent start|stop|monitor|validate-all|meta-data|help
 
-$1. Pacemaker calls it; by hand:
+$1. Pacemaker normally calls this agent. To call it by hand:
 
   $2
 END
@@ -137,7 +137,7 @@ missing_on_this_node() { # PARAMETER
 
 need() { # PROGRAM ...
   for tool; do
-    command -v "$tool" >/dev/null || refuse "$OCF_ERR_INSTALLED" "not installed: $tool"
+    command -v "$tool" >/dev/null || refuse "$OCF_ERR_INSTALLED" "a required program is not installed: $tool"
   done
 }
 
@@ -175,7 +175,7 @@ write_state() { # WORD ...
 lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
-  flock -w 10 9 || say 'the lock is held by somebody else for too long'
+  flock -w 10 9 || say 'another process has held the lock for 10 seconds; continuing without the lock'
   # SELinux confines ip, and would log the descriptors of locks that it inherits.
   ip() { command ip "$@" 8>&- 9>&-; }
 }

@@ -12,7 +12,7 @@ ensure_watcher() {
     read -r uptime _ </proc/uptime
     if [ "$((${uptime%.*} - seen_at))" -le 20 ]; then return 0; fi
   fi
-  "$python" -IS "$watcher_program" start "$state_folder" "$(own_node)" </dev/null 9>&- || say 'the watcher does not start'
+  "$python" -IS "$watcher_program" start "$state_folder" "$(own_node)" </dev/null 9>&- || say 'could not start the watcher'
 }
 
 # Earlier releases ran all checks in kp2pcm/watch.py, which has a file for each resource. That program ends early, and forgets

@@ -25,5 +25,5 @@ has_first() {
 need_words() { # PARAMETER [TEST]
   value=
   eval "value=\${OCF_RESKEY_$1:-}"
-  can_split "$value" "${2:-}" || invalid "$1 is not a list of words quoted for sh: $value"
+  can_split "$value" "${2:-}" || invalid "$1 is not a valid list of shell-quoted words: $value"
 }
