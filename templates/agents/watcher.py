@@ -4,7 +4,7 @@
   watcher.py run FOLDER NODE     is the watcher
 
 Only the fast profile installs it. FOLDER holds the state files of the agents. When a tracked link changes, or somebody deletes
-a VIP, the watcher calls the monitor of that resource at once. It decides nothing itself, and never removes a VIP. It ends when
+a VIP, the watcher calls the monitor of that resource at once. It decides nothing itself, and never removes a VIP. It exits when
 no resource needs it, or when this file or FOLDER/kp2pcm is removed.
 """
 
@@ -25,13 +25,15 @@ from xml.etree import ElementTree
 PROGRAM = os.path.abspath(__file__)
 UNIT = "kp2pcm-watcher.service"
 SYSTEM_FOLDER = "/run/resource-agents"
-# The watcher stays this long without resources, because Pacemaker may only be restarting them.
+# The watcher keeps running for this long after the last resource has stopped, because Pacemaker may only be restarting
+# it.
 IDLE_S = 10.0
 COMPARE_S, COMPARE_AGAIN_S = 60.0, 5.0
-# A start adds many addresses, and the kernel reports each one. This is the shortest time between two reactions.
+# PAUSE_S is the minimum time between two reactions, because the kernel sends one event for each VIP that a start adds.
 PAUSE_S = 0.2
 HEARTBEAT_S = 20
 RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
+# Only clusters made by earlier releases use the names after the first one in these two lists.
 VIP_AGENTS = ("vip", "IPaddr2", "address", "addresses")
 ROUTE_AGENTS = ("ip-route", "route")
 
@@ -56,7 +58,7 @@ class Vips(NamedTuple):
 
 
 def read_text(path: str) -> str:
-    """Returns an empty text if the file cannot be read."""
+    """Returns the content of the file, or an empty string if it cannot be read."""
     try:
         with open(path, "rb") as file:
             return os.fsdecode(file.read())
@@ -91,8 +93,11 @@ def read_link_state(interface: str) -> str:
     return "".join(read_text("/sys/class/net/%s/%s" % (interface, name)) for name in ("flags", "operstate"))
 
 
-def find_delay_of_result(result: str) -> Optional[float]:
-    """Returns how soon a link must be checked again without an event, or None. parts/check-result.sh explains the words."""
+def find_recheck_delay(result: str) -> Optional[float]:
+    """Returns the seconds until a link must be checked again even without an event, or None if its result is final.
+
+    parts/check-result.sh describes the fields of the result.
+    """
     words = result.split()
     if len(words) != 7:
         return 1.0
@@ -104,14 +109,14 @@ def find_delay_of_result(result: str) -> Optional[float]:
 
 
 def read_vips(folder: str) -> Dict[str, Vips]:
-    """A state file of the VIP agent has the addresses in its first line, and the environment in the others."""
+    """Reads the state files of the VIP agent. The first line has the VIPs, and the other lines have the environment."""
     held = {}
     for path in glob.glob(glob.escape(folder) + "/*.state"):
         text = read_text(path)
         entries, *lines = text.split("\n")
         environment = {name: value for name, _, value in (line.partition("=") for line in lines) if name}
         if "AGENT" in environment:
-            # With the checksum the agent can tell whether Pacemaker has stopped or changed the resource meanwhile.
+            # The checksum lets the agent detect that Pacemaker has stopped or changed the resource in the meantime.
             environment.update(OCF_RESKEY_CRM_meta_interval="10000",
                                STATE_CHECKSUM=hashlib.sha256(os.fsencode(text)).hexdigest())
             held[environment.get("OCF_RESOURCE_INSTANCE", "")] = Vips(set(map(remove_label, entries.split())), environment)
@@ -156,7 +161,7 @@ def find_vip_resources(cluster: Cluster, node: str) -> Dict[str, bool]:
 
 
 def find_routes(cluster: Cluster, resource: str) -> List[str]:
-    """Returns the routes in the group of a resource. The kernel removes them together with the address that they need."""
+    """Returns the routes in the group of a resource. The kernel deletes them together with the VIP that they need."""
     return [one.get("id", "") for group in cluster.iter("group") if any(member.get("id") == resource for member in group)
             for one in group if is_managed(one, ROUTE_AGENTS)]
 
@@ -166,9 +171,9 @@ class Watcher:
         self.folder, self.node, self.heartbeat = folder, node, heartbeat
         self.kernel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.NETLINK_ROUTE)
         self.kernel.bind((0, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR))
-        # The running agent of each resource.
+        # This maps each resource ID to its agent process, while that process is running.
         self.agents: Dict[str, "subprocess.Popen[bytes]"] = {}
-        # The state of each link when its agent was last called, and the time of that call.
+        # This maps each link to its state at the last call of its agent, and to the time of that call.
         self.checked_links: Dict[Link, Tuple[str, float]] = {}
         self.addresses_due = self.addresses_read_at = 0.0
         self.comparison_due = time.monotonic() + COMPARE_AGAIN_S
@@ -177,9 +182,10 @@ class Watcher:
     def run(self) -> None:
         installed = read_version()
         needed_at = last_round = time.monotonic()
-        while is_still_named(self.heartbeat) and read_version() == installed and time.monotonic() < needed_at + IDLE_S:
+        while is_still_at_its_path(self.heartbeat) and read_version() == installed and time.monotonic() < needed_at + IDLE_S:
             now = time.monotonic()
-            # The other nodes may have given up a machine that has paused.
+            # After a pause of this machine, the other nodes may have taken over its VIPs, so the status is compared
+            # soon.
             if now - last_round > 3:
                 self.comparison_due = min(self.comparison_due, now + COMPARE_AGAIN_S)
             last_round = now
@@ -197,15 +203,15 @@ class Watcher:
             self.wait_for_event(min(self.addresses_due, self.comparison_due, *due))
 
     def write_heartbeat(self) -> None:
-        """The line always has the same length, so that no reader sees a part of it."""
+        """Overwrites the heartbeat with a line of fixed length, so that a reader never sees a partial line."""
         os.pwrite(self.heartbeat.fileno(), b"%-40s\n" % (b"%d %d" % (os.getpid(), read_uptime())), 0)
 
-    def ask(self, *command: str) -> str:
+    def run_with_heartbeat(self, *command: str) -> str:
         self.write_heartbeat()
         return run_command(*command) or ""
 
     def wait_for_event(self, until: float) -> None:
-        """The messages themselves are not parsed. Everything is read again, so a lost message does no harm."""
+        """Waits for a netlink message and discards it. The caller reads all state again, so a lost message does no harm."""
         if not select.select([self.kernel], [], [], max(0.0, until - time.monotonic()))[0]:
             return
         try:
@@ -216,10 +222,10 @@ class Watcher:
         self.addresses_due = self.addresses_read_at + PAUSE_S
 
     def check_link(self, link: Link, now: float) -> float:
-        """Calls the agent if the link has changed or its result is not final. Returns when to look at the link again."""
+        """Calls the agent if the link has changed or its result is not final. Returns the time of the next check."""
         state = read_link_state(link.interface)
         known_state, checked_at = self.checked_links.get(link, (None, 0.0))
-        delay = 0.0 if state != known_state else find_delay_of_result(read_text(link.result_file))
+        delay = 0.0 if state != known_state else find_recheck_delay(read_text(link.result_file))
         if link.resource in self.agents:
             return now + PAUSE_S / 2
         if delay is None:
@@ -235,10 +241,10 @@ class Watcher:
         return now + PAUSE_S
 
     def read_cluster(self) -> Optional[Cluster]:
-        return parse_managed_cluster(self.ask("crm_mon", "-1", "-r", "--output-as=xml"), self.node)
+        return parse_managed_cluster(self.run_with_heartbeat("crm_mon", "-1", "-r", "--output-as=xml"), self.node)
 
     def restore_vips(self, held: Dict[str, Vips]) -> None:
-        present = parse_addresses(self.ask("ip", "-o", "address", "show")) if held else set()
+        present = parse_addresses(self.run_with_heartbeat("ip", "-o", "address", "show")) if held else set()
         incomplete = [resource for resource, vips in held.items() if present and not vips.addresses <= present]
         # In maintenance mode an administrator may remove VIPs on purpose.
         cluster = self.read_cluster() if incomplete else None
@@ -255,7 +261,10 @@ class Watcher:
                                                          env=held[resource].environment)
 
     def compare_with_pacemaker(self) -> bool:
-        """Lets Pacemaker probe a VIP about which it stays wrong, as after a long pause. Returns whether a difference is left."""
+        """Makes Pacemaker probe each VIP resource whose status was wrong twice in a row, as happens after a long pause.
+
+        Returns True if a difference remains.
+        """
         cluster = self.read_cluster()
         if cluster is None:
             return False
@@ -267,17 +276,17 @@ class Watcher:
             self.differences = set()
             for resource in lasting:
                 syslog.syslog("%s: Pacemaker's status is wrong for this node; refreshing it" % resource)
-                self.ask("crm_resource", "--refresh", "--resource", resource, "--node", self.node)
+                self.run_with_heartbeat("crm_resource", "--refresh", "--resource", resource, "--node", self.node)
         return bool(self.differences)
 
     def is_idle(self, cluster: Cluster) -> bool:
         controller = cluster.find(".//current_dc")
         name = None if controller is None else controller.get("name")
-        return name is not None and "S_IDLE" in self.ask("crmadmin", "--status", name)
+        return name is not None and "S_IDLE" in self.run_with_heartbeat("crmadmin", "--status", name)
 
 
 def read_version() -> Optional[Tuple[int, int]]:
-    """Returns what changes when this file is replaced, or None if it has been removed."""
+    """Returns the inode and modification time of this program, or None if its file has been removed."""
     try:
         status = os.stat(PROGRAM)
     except OSError:
@@ -285,7 +294,7 @@ def read_version() -> Optional[Tuple[int, int]]:
     return status.st_ino, status.st_mtime_ns
 
 
-def is_still_named(file: IO[bytes]) -> bool:
+def is_still_at_its_path(file: IO[bytes]) -> bool:
     try:
         return os.path.samestat(os.stat(file.name), os.fstat(file.fileno()))
     except OSError:
@@ -301,7 +310,10 @@ def find_watcher(folder: str) -> Tuple[Optional[int], bool]:
 
 
 def start_unit(command: List[str]) -> bool:
-    """A unit of its own gives the watcher a clean environment, and keeps needrestart from restarting Pacemaker for it."""
+    """Starts the watcher in its own systemd unit.
+
+    The unit gives it a clean environment, and keeps needrestart from restarting Pacemaker because of the watcher.
+    """
     run_command("systemctl", "stop", UNIT)
     return run_command("systemd-run", "--collect", "--unit", UNIT, "--property=Restart=on-failure",
                        "--description=kp2pcm: reports link changes and deleted VIPs to Pacemaker", *command) is not None
@@ -333,16 +345,18 @@ def run(folder: str, node: str) -> int:
     if not os.path.isdir(folder + "/kp2pcm"):
         return 0
     with open(folder + "/kp2pcm/watcher.lock", "w") as lock:
-        # A watcher that has just been killed may hold the lock for a moment. SIGALRM ends this one if another stays.
+        # A watcher that has just been killed may hold the lock for a moment. If another watcher keeps the lock, SIGALRM
+        # ends this process.
         signal.alarm(3)
         fcntl.flock(lock, fcntl.LOCK_EX)
         signal.alarm(0)
         with open(folder + "/kp2pcm/heartbeat", "wb") as heartbeat:
             Watcher(folder, node, heartbeat).run()
-            if not is_still_named(heartbeat):
+            if not is_still_at_its_path(heartbeat):
                 return 0
             os.unlink(heartbeat.name)
-    # This file may have been updated, or an agent may have relied on the heartbeat just before it was removed.
+    # The watcher restarts itself if resources still need it. This file may have been updated, or an agent may have
+    # relied on the heartbeat just before it was removed.
     if read_version() is not None and (read_links(folder) or read_vips(folder)):
         os.execv(sys.executable, [sys.executable, "-IS", PROGRAM, "run", folder, node])
     return 0

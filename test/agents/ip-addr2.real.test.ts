@@ -225,7 +225,10 @@ describe.skipIf(!isPossible)('ocf:kp2pcm:vip with options', () => {
     host.ip(['address add 2001:db8::9/64 dev far0 nodad']);
     const parameters = { ip: '2001:db8::9', cidr_netmask: '64', nic: 'eth0' };
     const { status, log } = call(host, 'start', parameters);
-    expect({ status, log }).toEqual({ status: failed, log: expect.stringContaining('another host already uses') });
+    expect({ status, log }).toEqual({
+      status: failed,
+      log: expect.stringContaining('another host already uses'),
+    });
     expect(call(host, 'monitor', parameters).status).toBe(notRunning);
   });
 

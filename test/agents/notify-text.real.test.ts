@@ -12,7 +12,11 @@ describe('the text of ocf:kp2pcm:notify', () => {
     const metadata = execFileSync('/bin/sh', [agent, 'meta-data'], { encoding: 'utf8' });
     execFileSync('xmllint', ['--noout', '--nonet', '-'], { input: metadata });
     const described = [...metadata.matchAll(/<parameter name="(\w+)"/g)].map(([, name]) => name);
-    const lists = [...agentText.notify.matchAll(/^(?:scripts='|words="(?:\$words)?)([\w $]+)/gm)];
+    const lists = [
+      ...agentText.notify.matchAll(
+        /^(?:scripts='|word_list_parameters="(?:\$word_list_parameters)?)([\w $]+)/gm,
+      ),
+    ];
     const stored = lists.flatMap(([, names = '']) => names.split(' ')).filter((name) => /^\w+$/.test(name));
     expect(new Set(described)).toEqual(new Set(['tell', 'type', ...stored]));
   });

@@ -50,14 +50,14 @@ class StateFiles(unittest.TestCase):
 
 class Results(unittest.TestCase):
     def test_a_reported_result_needs_no_further_check(self) -> None:
-        self.assertIsNone(watcher.find_delay_of_result("0 - 0 - 0 - 100\n"))
+        self.assertIsNone(watcher.find_recheck_delay("0 - 0 - 0 - 100\n"))
 
     def test_a_waiting_change_is_checked_soon(self) -> None:
-        self.assertEqual(watcher.find_delay_of_result("1 - 0 300 1 - 100\n"), watcher.PAUSE_S)
+        self.assertEqual(watcher.find_recheck_delay("1 - 0 300 1 - 100\n"), watcher.PAUSE_S)
 
     def test_a_result_that_pacemaker_lacks_is_checked_each_second(self) -> None:
         for result in "", "1 - 0 - 0 - 100\n", "0 - 0 - 0 %d 100\n" % os.getpid():
-            self.assertEqual(watcher.find_delay_of_result(result), 1.0, result)
+            self.assertEqual(watcher.find_recheck_delay(result), 1.0, result)
 
 
 class Outputs(unittest.TestCase):

@@ -1,39 +1,41 @@
-# Gratuitous ARP and unsolicited neighbour advertisements.
+# This part announces VIPs with gratuitous ARP (IPv4) and unsolicited neighbour advertisements (IPv6).
 
 arp_interval=${OCF_RESKEY_arp_interval:-200}
 arp_count=${OCF_RESKEY_arp_count:-5}
 arp_count_refresh=${OCF_RESKEY_arp_count_refresh:-0}
-# The number of the process that announces.
+# This file holds the PID of the background process that sends the announcements.
 pid_file=$state_folder/$agent-$id.pid
 
-announcement_parameters() {
-  parameter arp_interval integer 200 'Interval between announcements' \
+print_announcement_parameters() {
+  print_parameter arp_interval integer 200 'Interval between announcements' \
     'Milliseconds between two announcements (gratuitous ARP or unsolicited neighbour advertisements).'
-  parameter arp_count integer 5 'Announcements at start' \
+  print_parameter arp_count integer 5 'Announcements at start' \
     'How many times each VIP is announced when the resource starts.'
-  parameter arp_count_refresh integer 0 'Announcements at each monitor' \
+  print_parameter arp_count_refresh integer 0 'Announcements at each monitor' \
     'How many times each VIP is announced again at each monitor operation.'
 }
 
-need_numbers() { # NUMBER...
+require_numbers() { # NUMBER...
   for number in "$@" "$arp_interval" "$arp_count" "$arp_count_refresh"; do
-    if ! is_whole "$number" || [ "${#number}" -gt 9 ]; then invalid "not a number: $number"; fi
+    if ! is_whole_number "$number" || [ "${#number}" -gt 9 ]; then reject_configuration "not a number: $number"; fi
   done
 }
 
-# One process for all addresses: a process for each would take seconds with hundreds of them. It ends when the file does not have
-# its number any more. Hosts listen to a request or to an answer, so that both are sent.
+# One Python process announces all VIPs, because one process per VIP would take seconds for hundreds of VIPs. The
+# process exits when the PID file no longer contains its PID. It sends both ARP requests and ARP replies, because some
+# hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# The first time at once, or with `awaited` when that route or rule is there; then in the background.
-announce() { # COUNT ADDRESS/LENGTH%INTERFACE...
-  # A monitor that announces nothing must not end what the start has begun.
+# Sends the first announcement at once and the others in the background. If `awaited` names a route or rule resource,
+# the announcements begin when that resource has started.
+announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
+  # A monitor with nothing to announce must not interrupt the announcements that the start action began.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
   mkdir -p "$state_folder"
   "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 
-# A late announcement would take clients back from the next holder.
-end_announcement() {
+# An announcement after the VIPs have moved would draw clients away from the new active node.
+stop_announcements() {
   rm -f "$pid_file"
 }

@@ -1,24 +1,28 @@
-# The four kinds of checks. Each function check_KIND updates the words of the result file.
+# This part implements the four kinds of check. Each function check_KIND updates the variables that are saved in the
+# result file.
 
-# `memory` is the verdict after rise and fall. It outlasts a time in which the script is missing.
+# For a script, `memory` is the result after rise and fall have been applied. It is kept while the script is missing.
 check_command() {
   run_file=$state_file.run
   status=137 problem=
-  if ! is_last_run_stuck; then with_words run_command "$command"; fi
+  if ! is_last_run_stuck; then call_with_words run_command "$command"; fi
   case $problem in
     missing)
       streak=0
       change_value absent "the script is missing or not executable: $command"
       ;;
     unrunnable)
-      if [ "$value" != 0 ]; then log "the script has no valid #! line and counts as a success, as in Keepalived: $command"; fi
-      count_result 0 'the script cannot be run'
+      if [ "$value" != 0 ]; then
+        log_to_syslog "the script has no valid #! line and counts as a success, as in Keepalived: $command"
+      fi
+      apply_rise_and_fall 0 'the script cannot be run'
       ;;
-    *) count_result "$((status != 0))" "${problem:-the script exited with status $status}" ;;
+    *) apply_rise_and_fall "$((status != 0))" "${problem:-the script exited with status $status}" ;;
   esac
 }
 
-# Sets `status` and `problem`. A run that takes too long gets SIGTERM, and SIGKILL two seconds later.
+# Runs the script once and sets `status` and `problem`. At its timeout the script gets SIGTERM, and SIGKILL two seconds
+# later.
 run_command() { # COMMAND ARGUMENT ...
   read_clock
   started_at=$now
@@ -27,43 +31,44 @@ run_command() { # COMMAND ARGUMENT ...
   read -r process_group problem <"$run_file"
   case $status in 124 | 137) ;; *) return ;; esac
   read_clock
-  if [ "$((now - started_at + 1))" -lt "$(to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
-  # A child may have ignored SIGTERM.
+  if [ "$((now - started_at + 1))" -lt "$(seconds_to_hundredths "${OCF_RESKEY_timeout:-10}")" ]; then return; fi
+  # A child process of the script may have ignored SIGTERM.
   kill -s KILL -- "-$process_group"
   problem='the script timed out'
   echo "$process_group killed" >"$run_file"
 }
 
-# Even SIGKILL does not end a process that waits for a frozen file system. Further runs would only pile up.
+# Even SIGKILL does not stop a process that waits for a frozen file system. More runs of the script would only pile up.
 is_last_run_stuck() {
   read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
 }
 
-# The first result decides alone, as in Keepalived.
-count_result() { # 0|1 REASON
+# The very first result counts at once, regardless of rise and fall, as in Keepalived.
+apply_rise_and_fall() { # 0|1 REASON
   if [ "$1" = 0 ]; then needed=${OCF_RESKEY_rise:-1}; else needed=${OCF_RESKEY_fall:-1}; fi
   if [ "$1" = "$memory" ]; then streak=0; else streak=$((streak + 1)); fi
   if [ "$memory" = - ] || [ "$streak" -ge "$needed" ]; then memory=$1 streak=0; fi
   change_value "$memory" "$2"
 }
 
-# A link that returns counts after two seconds. Corosync must find the other nodes first, or this node would take the VIPs as
-# if it were alone. A flapping link would also restart Pacemaker's transition-delay again and again.
+# A link that comes back counts only after two seconds. Corosync must find the other nodes first, or this node would
+# take the VIPs as if it were alone. The delay also keeps a flapping link from restarting Pacemaker's transition-delay
+# repeatedly.
 check_interface() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
   case $((flags & 1)):$operstate in
-    1:up | 1:unknown) change_value_after 2 0 "$interface has a link" ;;
+    1:up | 1:unknown) change_value_after_delay 2 0 "$interface has a link" ;;
     *) change_value 1 "$interface has no link" ;;
   esac
 }
 
 check_file() {
-  with_words read_tracked_file "$file"
+  call_with_words read_tracked_file "$file"
 }
 
-# `memory` is the last usable number.
+# For a file, `memory` is the last valid number that the file contained.
 read_tracked_file() { # PATH
   cd / || return
   # Keepalived does not track a file whose directory is missing at the start.
@@ -74,18 +79,22 @@ read_tracked_file() { # PATH
   number=0
   if [ -f "$1" ]; then
     number=$(read_number <"$1") || number=0
-    # Keepalived reads a file when it is closed, and `check >file` empties it long before that.
-    if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_being_written "$1" || [ -s "$1" ]; }; then return; fi
+    # A writer such as `check >file` empties the file long before it writes the number. Keepalived reads the file only
+    # when the writer closes it, so a file that is empty during a write is ignored.
+    if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_being_written "$1" || [ -s "$1" ]; }; then
+      return
+    fi
   fi
   case $number in
     empty) memory=0 ;;
     unusable) if [ "$memory" = - ]; then memory=0; fi ;;
     *) memory=$number ;;
   esac
-  change_value "$(score_of_number "$memory")" "the file contains the number $memory"
+  change_value "$(convert_number_to_score "$memory")" "the file contains the number $memory"
 }
 
-# Reads as Keepalived does: strtol with base 0 on the first 127 bytes. A number beyond 32 bits is unusable.
+# Parses the standard input as Keepalived does, like strtol with base 0 on the first 127 bytes. Prints the number,
+# `empty`, or `unusable` for a number that exceeds 32 bits.
 read_number() {
   head -c 127 | tr '\0\n\v\f\r\t' 'z     ' | awk '
     { text = tolower($0); sub(/^ */, "", text)
@@ -100,7 +109,7 @@ is_being_written() { # PATH
   find /proc/[0-9]*/fd -lname "$(realpath -- "$1" | sed 's/[][*?\\]/\\&/g')" -perm -u=w | grep -q .
 }
 
-score_of_number() { # NUMBER
+convert_number_to_score() { # NUMBER
   score=$(($1 * weight))
   if [ "$reverse" = true ]; then score=$((-score)); fi
   case $weight:$reverse:$1 in
@@ -109,22 +118,23 @@ score_of_number() { # NUMBER
   if [ "$score" -le -254 ]; then echo -INFINITY; else echo "$((score > 253 ? 253 : score))"; fi
 }
 
-# Keepalived's init_file. The new file replaces the old one, so that a symbolic link cannot lead the write elsewhere.
-write_first_number() { # FILE
+# Implements Keepalived's init_file. A new file is renamed over the old one, so that a symbolic link cannot redirect the
+# write.
+write_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
-  # Keepalived overwrote the file when it started. This agent also starts at the cutover and after changes, and must then keep
-  # what the application has written.
+  # Keepalived overwrote the file at each of its starts. This agent also starts at the cutover and after configuration
+  # changes, when it must keep the value that the application has written.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
-    say "the initial value is not written, because this is not a regular file: $1"
+    log_to_pacemaker "the initial value is not written, because this is not a regular file: $1"
   elif ! new=$(mktemp "$1.XXXXXX" 2>/dev/null) || ! printf '%s\n' "$init" >"$new" || ! mv -fT -- "$new" "$1"; then
-    say "could not write the initial value to $1"
+    log_to_pacemaker "could not write the initial value to $1"
   fi
 }
 
-# The clock may have been set since the boot. The kernel gives the time of the boot by today's clock, and a directory that
-# systemd creates first gives it by the clock of that moment.
+# True if the file was last written before the boot. The clock may have been set since then, so two boot times are
+# compared: the kernel's, which follows the current clock, and the time of a directory that systemd created at boot.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
@@ -132,9 +142,10 @@ is_older_than_boot() { # FILE
   done
 }
 
-# `memory` is the last number of processes. The first process of all was not forked by one that counts.
+# For processes, `memory` is the process count of the last check. As in Keepalived, fork_delay does not apply to the
+# first matching process, because no tracked process has forked it.
 check_process() {
-  count=$(with_words count_processes "$process") || return 0
+  count=$(call_with_words count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}
   if [ "$memory" = - ] || { [ "$memory" -eq 0 ] && [ "$quorum" -le 1 ]; }; then
     delay=0
@@ -142,10 +153,11 @@ check_process() {
     delay=${OCF_RESKEY_terminate_delay:-0}
   fi
   memory=$count
-  change_value_after "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" "$count processes are running"
+  change_value_after_delay "$delay" "$((count < quorum || count > ${OCF_RESKEY_quorum_max:-$count}))" \
+    "$count processes are running"
 }
 
-# Compares as Keepalived does. A zombie does not count.
+# Prints the number of matching processes, using Keepalived's rules for a match. Zombies are not counted.
 count_processes() { # COMMAND ARGUMENT ...
   awk -v match_by="$match" -v words="$#" '
     function has_name(folder,   line) {

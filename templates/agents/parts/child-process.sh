@@ -1,21 +1,21 @@
-# Runs scripts as Keepalived runs them.
+# This part runs the user's scripts with the same account, umask and working directory as Keepalived did.
 
 script_umask=${OCF_RESKEY_umask:-0177}
 
-umask_parameter() {
-  parameter umask string 0177 'Umask of scripts' \
+print_umask_parameter() {
+  print_parameter umask string 0177 'Umask of scripts' \
     "The umask that the scripts inherit, in octal. The default is the same as in Keepalived."
 }
 
-need_umask() {
+require_valid_umask() {
   case $script_umask in
     [0-7][0-7][0-7] | 0[0-7][0-7][0-7]) ;;
-    *) invalid "umask must be an octal number such as 0022: $script_umask" ;;
+    *) reject_configuration "umask must be an octal number such as 0022: $script_umask" ;;
   esac
 }
 
-# Without a user it is keepalived_script if that account exists, else root, as in Keepalived; without a group the user's own.
-# Sets run_uid and run_gid.
+# Sets `run_uid` and `run_gid`. As in Keepalived, the default user is keepalived_script if that account exists and
+# otherwise root. The default group is the user's primary group.
 find_account() { # USER GROUP
   user=${1:-}
   group=${2:-}
@@ -31,14 +31,16 @@ find_account() { # USER GROUP
   [ -n "$run_gid" ]
 }
 
-# A shell ignores SIGINT and SIGQUIT in the background. env can undo that from coreutils 8.31 on.
+# Prints the option of env that restores the default signal handling, which exists since coreutils 8.31. It is needed
+# because a shell makes its background processes ignore SIGINT and SIGQUIT.
 find_signal_option() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code runs as the script's user and replaces itself with the script. It writes to descriptor 3 the pid of its
-# parent, and then the problem if it cannot start the script; in the background it logs the problem.
-# A shell would run a file without `#!` by itself. Keepalived does that only if it was built with libmagic, unlike Debian's.
+# This shell code runs as the script's user and replaces itself with the script. It first writes the PID of its parent
+# to descriptor 3. If it cannot start the script, it writes the reason there too, or to syslog for a background script.
+# It refuses a file without `#!`, which a shell would run. Keepalived runs such a file only if it was built with
+# libmagic, and Debian's package is not.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 give_up() {
@@ -70,8 +72,9 @@ END
 fi
 exec "$@" 3>&-'
 
-# Replaces this process with the script: in /, with Keepalived's umask, as its user with one group only, and with no
-# variable of Pacemaker or of an administrator's shell. WRAPPER is the words of a command that gives it a process group.
+# Replaces this process with the script. The script runs in /, with Keepalived's umask, as its user with a single group,
+# and without the environment of Pacemaker or of an administrator's shell. WRAPPER is a command that gives the script
+# its own process group.
 exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   purpose=$1 wrapper=$2
   shift 2
@@ -80,17 +83,18 @@ exec_script() { # check|background WRAPPER COMMAND ARGUMENT ...
   fi
   cd / || exit
   umask "$script_umask"
-  # shellcheck disable=SC2086 # lists of words
+  # shellcheck disable=SC2086 # word splitting is intended
   exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} $wrapper /bin/sh -c "$launcher" "$purpose" "$@"
 }
 
-# The same for a script whose result does not matter.
-run_as_child() { # COMMAND ARGUMENT ...
+# Replaces this process with a script whose exit status does not matter.
+exec_background_script() { # COMMAND ARGUMENT ...
   signal_option=$(find_signal_option)
   exec_script background setsid "$@" 3>/dev/null
 }
 
-# For `tries` tenths of a second at most, or times `pause_s`. `sleep` also lets the shell collect the children that have ended.
+# Waits while the command succeeds, for at most `tries` pauses of `pause_s` seconds (default 0.1). During each pause the
+# shell also reaps the children that have exited.
 wait_while() { # COMMAND ARGUMENT ...
   while [ "$tries" -gt 0 ] && "$@"; do
     sleep "${pause_s:-0.1}"

@@ -1,27 +1,28 @@
-# The frame of an OCF agent. Each has `describe` and `usage`, `validate` for its parameters, `start`, `stop`, and where they
-# do more than below `is_started`, `monitor` and `refused`; its last line calls `main`.
+# This part is the framework of every OCF agent of kp2pcm. An agent must define `describe_agent`, `usage`, `validate`,
+# `start` and `stop`, and must call `main` in its last line. It may override the defaults below for `is_started`,
+# `monitor`, `reload`, `migrate_to`, `migrate_from` and `clean_up_before_refusal`.
 
-# shellcheck disable=SC2317 # functions are called by their names, and an agent need not call all
+# shellcheck disable=SC2317 # functions are called indirectly, and not every agent calls all of them
 
 LC_ALL=C
 export LC_ALL
 
-# shellcheck disable=SC2034 # the same
+# shellcheck disable=SC2034 # not every agent uses these variables
 OCF_SUCCESS=0 OCF_ERR_GENERIC=1 OCF_ERR_ARGS=2 OCF_ERR_UNIMPLEMENTED=3 OCF_ERR_INSTALLED=5 \
   OCF_ERR_CONFIGURED=6 OCF_NOT_RUNNING=7
 
 agent=${0##*/}
-# A copy of a clone has its number behind a colon.
+# Pacemaker appends a colon and a number to the ID of a clone instance.
 instance=${OCF_RESOURCE_INSTANCE:-$agent}
 id=${instance%%:*}
 state_folder=${HA_RSCTMP:-/run/resource-agents}
 state_file=$state_folder/$agent-$id.state
 
-# A minimal RHEL 8 has only the one that its own tools use.
+# A minimal RHEL 8 has no python3, only the platform-python that its own tools use.
 python=python3
 if ! command -v "$python" >/dev/null; then python=/usr/libexec/platform-python; fi
 
-about() { # SHORT LONG
+print_description() { # SHORT-DESCRIPTION LONG-DESCRIPTION
   cat <<END
 <?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
@@ -35,8 +36,9 @@ $2
 END
 }
 
-# In place of a default: `required`, `unique` (and required), or `none`.
-parameter() { # NAME TYPE DEFAULT SHORT LONG
+# Prints the metadata of one parameter. DEFAULT is the default value, or one of these words: `required`, `unique`
+# (unique and required), or `none` (optional, without a default).
+print_parameter() { # NAME TYPE DEFAULT SHORT-DESCRIPTION LONG-DESCRIPTION
   unique=0 required=0 default=
   case $3 in
     none) ;;
@@ -55,15 +57,15 @@ $5
 END
 }
 
-# More than those that each has, as lines of the metadata.
+# An agent that supports more than the standard actions sets this variable to their <action> elements.
 more_actions=
-# shellcheck disable=SC2034 # the same
-migration='<action name="migrate_to" timeout="20s"/>
+# shellcheck disable=SC2034 # not every agent uses these variables
+migration_actions='<action name="migrate_to" timeout="20s"/>
 <action name="migrate_from" timeout="20s"/>
 '
 
 meta_data() {
-  describe
+  describe_agent
   cat <<END
 </parameters>
 <actions>
@@ -77,7 +79,7 @@ $more_actions<action name="start" timeout="20s"/>
 END
 }
 
-how_to_call() { # WHAT-IT-DOES EXAMPLE
+print_usage() { # WHAT-IT-DOES EXAMPLE
   cat <<END
 usage: $agent start|stop|monitor|validate-all|meta-data|help
 
@@ -87,62 +89,63 @@ $1. Pacemaker normally calls this agent. To call it by hand:
 END
 }
 
-# What Pacemaker puts into its log.
-say() {
+# Pacemaker copies the standard error of an agent to its log.
+log_to_pacemaker() {
   printf '%s(%s): %s\n' "$agent" "$instance" "$1" >&2
 }
 
-# For the background, where Pacemaker does not read the standard error.
-log() {
+# Background processes log to syslog, because Pacemaker does not read their standard error.
+log_to_syslog() {
   logger -t kp2pcm -- "$agent($id): $1"
 }
 
-# `pcs status` shows the reason with the failed action.
-give_exit_reason() { # WHY
+# `pcs status` shows this reason beside the failed action.
+print_exit_reason() { # REASON
   printf 'ocf-exit-reason:%s\n' "$1" >&2
 }
 
-fail() { # WHY
-  give_exit_reason "$1"
+fail() { # REASON
+  print_exit_reason "$1"
   exit "$OCF_ERR_GENERIC"
 }
 
-# Ends because of parameters or of what this node lacks. A stop that fails would block the node.
-refuse() { # STATUS WHY
+# Exits because a parameter is invalid or this node lacks a requirement. A stop still succeeds, because a failed stop
+# would block the node.
+refuse_action() { # STATUS REASON
   case $action in
     stop)
-      say "$2"
+      log_to_pacemaker "$2"
       exit "$OCF_SUCCESS"
       ;;
-    start | monitor) refused ;;
+    start | monitor) clean_up_before_refusal ;;
   esac
-  give_exit_reason "$2"
+  print_exit_reason "$2"
   exit "$1"
 }
 
-# Pacemaker probes every node, also one for which no rule sets a parameter. OCF_ERR_CONFIGURED there would stop the resource in
-# the whole cluster.
-invalid() { # WHY
+# Exits because a parameter is invalid. A probe only reports "not running": Pacemaker also probes nodes for which no
+# rule sets the parameter, and OCF_ERR_CONFIGURED from such a node would stop the resource in the whole cluster.
+reject_configuration() { # REASON
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
-  refuse "$OCF_ERR_CONFIGURED" "$1"
+  refuse_action "$OCF_ERR_CONFIGURED" "$1"
 }
 
-# A rule sets this parameter for each node. Where it is missing, only this node cannot run the resource.
-missing_on_this_node() { # PARAMETER
+# Exits because a parameter that is set per node has no value for this node. Other nodes can still run the resource.
+reject_missing_node_parameter() { # PARAMETER
   case $action in
-    start | migrate_from) refuse "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
-    *) invalid "the parameter $1 has no value for this node" ;;
+    start | migrate_from) refuse_action "$OCF_ERR_INSTALLED" "the parameter $1 has no value for this node" ;;
+    *) reject_configuration "the parameter $1 has no value for this node" ;;
   esac
 }
 
-need() { # PROGRAM ...
+require_programs() { # PROGRAM ...
   for tool; do
-    command -v "$tool" >/dev/null || refuse "$OCF_ERR_INSTALLED" "a required program is not installed: $tool"
+    command -v "$tool" >/dev/null || refuse_action "$OCF_ERR_INSTALLED" "a required program is not installed: $tool"
   done
 }
 
-# Pacemaker waits for every process that has the agent's output open. Only exec closes it: after a redirection of a function,
-# the shell keeps a copy.
+# Pacemaker waits for every process that has the agent's output open. The subshell must close the output with exec,
+# because the shell keeps a copy of the descriptors when it redirects a function call.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
     exec </dev/null >/dev/null 2>&1
@@ -150,15 +153,15 @@ run_in_background() { # FUNCTION ARGUMENT ...
   ) &
 }
 
-is_whole() {
+is_whole_number() {
   case $1 in '' | *[!0-9]*) return 1 ;; esac
 }
 
-is_interface() {
+is_interface_name() {
   case $1 in */* | *[[:space:]]* | . | .. | ????????????????*) return 1 ;; esac
 }
 
-own_node() {
+get_node_name() {
   if [ -n "${OCF_RESKEY_CRM_meta_on_node:-}" ]; then
     printf '%s\n' "$OCF_RESKEY_CRM_meta_on_node"
   else
@@ -171,12 +174,12 @@ write_state() { # WORD ...
   printf '%s\n' "$*" >"$state_file.new" && mv -f "$state_file.new" "$state_file"
 }
 
-# What Pacemaker does, and the return of what somebody has deleted, do not happen at once.
+# The lock keeps Pacemaker's actions from running while the agent restores a deleted VIP or route.
 lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
-  flock -w 10 9 || say 'another process has held the lock for 10 seconds; continuing without the lock'
-  # SELinux confines ip, and would log the descriptors of locks that it inherits.
+  flock -w 10 9 || log_to_pacemaker 'another process has held the lock for 10 seconds; continuing without the lock'
+  # SELinux confines ip and would log a denial for each lock descriptor that ip inherits.
   ip() { command ip "$@" 8>&- 9>&-; }
 }
 
@@ -184,20 +187,20 @@ is_started() {
   [ -f "$state_file" ]
 }
 
-# What a monitor does that is no probe: a probe only asks whether the agent has been started.
+# An agent overrides this function with the work of its recurring monitor. A probe calls only `is_started`.
 monitor() { :; }
 
-# Takes changed parameters without a stop. Pacemaker calls it only for an agent that names it in its metadata, for parameters that
-# are not unique.
+# An agent overrides this function to apply changed parameters without a restart. Pacemaker calls it only if the
+# metadata lists the reload action and no unique parameter has changed.
 reload() { exit "$OCF_ERR_UNIMPLEMENTED"; }
 
-# Live migration, for an agent that names both in its metadata: first on the node that has it, then on the one that gets
-# it. After that the first node stops.
+# Pacemaker uses live migration only if the metadata lists both actions. It calls migrate_to on the old node, then
+# migrate_from on the new node, and then stop on the old node.
 migrate_to() { :; }
 migrate_from() { start; }
 
-# What is done before a start or a monitor ends with a refusal.
-refused() { :; }
+# An agent overrides this function to clean up before `refuse_action` ends a start or a monitor.
+clean_up_before_refusal() { :; }
 
 main() { # ACTION
   action=${1:-}

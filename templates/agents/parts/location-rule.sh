@@ -1,0 +1,41 @@
+# This part evaluates location rules, which compare a node attribute with a value. No rule matches an attribute that is
+# not set.
+
+read_attribute() { # ATTRIBUTE
+  attrd_updater -Q -n "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p'
+}
+
+is_integer() {
+  case ${1#[-+]} in '' | *[!0-9]*) return 1 ;; esac
+}
+
+# Prints `started` if the resource runs on this node and has not failed, otherwise `stopped`. Prints nothing if the
+# cluster does not answer.
+read_service_state() { # RESOURCE
+  timeout 5 crm_mon --output-as=xml --exclude=all --include=resources 2>/dev/null |
+    awk -v id="$1" -v node="<node name=\"$(get_node_name)\"" '
+      /<resource / {
+        healthy = (index($0, " id=\"" id "\"") || index($0, " id=\"" id ":")) && / role="Started"/ && / failed="false"/
+      }
+      healthy && index($0, node) { started = 1 }
+      /<\/resources>/ { print started ? "started" : "stopped" }'
+}
+
+# True if the rule matches on this node. Sets `attribute_value` to the current value of the attribute. With the
+# operation `service`, the rule tests the state of a resource instead of an attribute.
+is_rule_matching() { # ATTRIBUTE OPERATION VALUE
+  if [ "$2" = service ]; then
+    [ "$(read_service_state "$1")" = "$3" ]
+    return
+  fi
+  attribute_value=$(read_attribute "$1")
+  case $2 in
+    eq) [ -n "$attribute_value" ] && [ "$attribute_value" = "$3" ] ;;
+    score) [ -n "$attribute_value" ] ;;
+    lt) is_integer "$attribute_value" && [ "$attribute_value" -lt "$3" ] ;;
+    lte) is_integer "$attribute_value" && [ "$attribute_value" -le "$3" ] ;;
+    gt) is_integer "$attribute_value" && [ "$attribute_value" -gt "$3" ] ;;
+    gte) is_integer "$attribute_value" && [ "$attribute_value" -ge "$3" ] ;;
+    *) false ;;
+  esac
+}

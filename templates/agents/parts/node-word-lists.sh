@@ -1,0 +1,29 @@
+# This part handles word lists that differ between nodes. The words after @NODE apply to that node only, and replace the
+# words before the first @NODE. A word that really begins with @ is written with @@.
+
+call_with_node_words() { # FUNCTION WORDS
+  node=${node:-$(get_node_name)}
+  call_with_words select_node_words_and_call "$1 $2"
+}
+
+select_node_words_and_call() { # FUNCTION WORD ...
+  callee=$1
+  shift
+  section=
+  for word; do
+    if [ "$word" = "@$node" ]; then section=$word; fi
+  done
+  current=
+  for word; do
+    shift
+    case $word in
+      @@*) word=${word#@} ;;
+      @*)
+        current=$word
+        continue
+        ;;
+    esac
+    if [ "$current" = "$section" ]; then set -- "$@" "$word"; fi
+  done
+  "$callee" "$@"
+}

@@ -1,0 +1,139 @@
+# This part manages one routing entry, which is a route or a policy rule. The agent that includes it must define:
+# - `ip_arguments`, the word list that describes the entry to ip;
+# - `entry_name`, the name of the entry in messages;
+# - `change_entry add|del WORD ...`, which calls ip;
+# - `list_entries [WORD ...]`, which prints all or the matching entries, one per line, without volatile fields.
+#
+# The state file holds the lines that appeared in the output of `list_entries` when the agent added its entry. The agent
+# therefore never claims or removes an entry that another program has added.
+#
+# If the kernel rejects the entry, the start fails and the state file contains `absent`. Monitors then report no
+# failure. With `op start on-fail=ignore`, the rest of the resource group runs without the entry, as it did in
+# Keepalived. The state is also `absent` on a node that the parameter `nodes` does not list.
+
+family=${OCF_RESKEY_family:-ipv4}
+nodes=${OCF_RESKEY_nodes:-}
+
+print_nodes_parameter() {
+  print_parameter nodes string '' 'Only on these nodes' \
+    'Names of the nodes that get the entry, separated by spaces. On other nodes the resource runs but does nothing, so that one
+resource group can have different entries on each node. If empty, all nodes get the entry.'
+}
+
+require_valid_family() {
+  case $family in ipv4 | ipv6) ;; *) reject_configuration "family must be ipv4 or ipv6: $family" ;; esac
+}
+
+# True if LINE is one of the LINES.
+has_line() { # LINES LINE
+  case $NEWLINE$1$NEWLINE in *"$NEWLINE$2$NEWLINE"*) return 0 ;; esac
+  return 1
+}
+
+# Prints the lines of the first argument that are not in the second argument.
+print_added_lines() {
+  printf '%s\n' "$1" | while IFS= read -r line; do
+    if ! has_line "$2" "$line"; then printf '%s\n' "$line"; fi
+  done
+}
+
+# True if the kernel still has every line that the state file records.
+is_entry_in_kernel() {
+  lines=$(list_entries)
+  while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
+}
+
+is_marked_absent() {
+  read -r state <"$state_file" && [ "$state" = absent ]
+}
+
+is_for_this_node() {
+  if [ -z "$nodes" ]; then return 0; fi
+  case " $nodes " in *" $(get_node_name) "*) return 0 ;; esac
+  return 1
+}
+
+is_entry_started() { # WORD ...
+  [ -f "$state_file" ] || return 1
+  # A route with an expiry time may disappear without being a failure.
+  case " $* " in *' expires '*) return 0 ;; esac
+  is_marked_absent || is_entry_in_kernel
+}
+
+add_entry() { # WORD ...
+  if ! is_for_this_node; then
+    write_state absent
+    return
+  fi
+  if is_entry_started "$@" && ! is_marked_absent; then return 0; fi
+  before=$(list_entries)
+  if ! problem=$(change_entry add "$@" 2>&1); then
+    # The entry may already exist, because Keepalived left it behind or the agent has lost its state file.
+    if is_only_matching_entry "$@"; then
+      write_state "$added"
+      return
+    fi
+    change_entry del "$@" 2>/dev/null || fail_to_add_entry
+    before=$(list_entries)
+    problem=$(change_entry add "$@" 2>&1) || fail_to_add_entry
+  fi
+  added=$(print_added_lines "$(list_entries)" "$before")
+  problem='ip does not list it after it was added'
+  if [ -n "$added" ]; then write_state "$added"; else fail_to_add_entry; fi
+}
+
+# True if the entry already exists and no other entry matches it. Sets `added` to its line. The agent then takes the
+# entry over without interrupting traffic. If several entries match, it must remove and add its entry to identify it.
+is_only_matching_entry() { # WORD ...
+  case $problem in *'File exists'*) ;; *) return 1 ;; esac
+  added=$(list_entries "$@")
+  case $added in '' | *"$NEWLINE"*) return 1 ;; esac
+  # With the placement `add`, and for IPv6, the kernel also reports "File exists" for a route that is merely similar. An
+  # IPv6 route is therefore taken over only if its protocol shows that Keepalived added it.
+  case ${placement:-}:$family:$added in
+    add:*) return 1 ;;
+    *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
+    [!:]*:ipv6:*) return 1 ;;
+  esac
+}
+
+fail_to_add_entry() {
+  write_state absent
+  fail "could not add $entry_name: $problem"
+}
+
+remove_entry() { # WORD ...
+  [ -f "$state_file" ] || return 0
+  if ! is_marked_absent; then
+    problem=$(change_entry del "$@" 2>&1)
+    if is_entry_in_kernel; then fail "could not remove $entry_name: $problem"; fi
+  fi
+  rm -f "$state_file"
+}
+
+start() { call_with_words add_entry "$ip_arguments"; }
+
+# A failure is ignored here, because it would abort the live migration of the whole resource group.
+migrate_from() { (start) || :; }
+
+stop() {
+  validate
+  lock_state
+  call_with_words remove_entry "$ip_arguments"
+}
+
+is_started() {
+  validate
+  if call_with_words is_entry_started "$ip_arguments"; then return 0; fi
+  # The kernel deletes a route together with its address or link. A recurring monitor, or a call from the watcher, adds
+  # the entry again, as Keepalived did. A probe does not.
+  if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
+  lock_state
+  [ -f "$state_file" ] || return 1
+  previous_state=$(cat "$state_file")
+  if (start); then
+    log_to_pacemaker "$entry_name had disappeared and was added again"
+  else
+    write_state "$previous_state" && return 1
+  fi
+}
