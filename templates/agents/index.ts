@@ -1,3 +1,7 @@
+import earlierNotify from './earlier-releases/notify.sh?raw';
+import oldWatcher from './earlier-releases/old-watcher.sh?raw';
+import earlierTrack from './earlier-releases/track.sh?raw';
+import earlierVip from './earlier-releases/vip.sh?raw';
 import fifo from './fifo?raw';
 import ipRoute from './ip-route?raw';
 import mail from './mail?raw';
@@ -39,6 +43,14 @@ const parts: Readonly<Record<string, string>> = {
   'word-lists': wordLists,
 };
 
+/** The shell code that only clusters of earlier releases need, keyed by the name in `. earlier-releases/NAME.sh`. */
+const compatibilityParts: Readonly<Record<string, string>> = {
+  notify: earlierNotify,
+  'old-watcher': oldWatcher,
+  track: earlierTrack,
+  vip: earlierVip,
+};
+
 /** The small Python programs that agents embed, keyed by the name in `$(cat parts/NAME.py)`. */
 const programs: Readonly<Record<string, string>> = { announce, 'as-shown': asShown };
 
@@ -46,17 +58,19 @@ const programs: Readonly<Record<string, string>> = { announce, 'as-shown': asSho
 function inlineParts(text: string): string {
   return text
     .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => `${parts[name]}\n`)
+    .replace(/^\. earlier-releases\/(.+)\.sh\n\n?/gm, (_, name) => `${compatibilityParts[name]}\n`)
     .replace(/\$\(cat parts\/(.+)\.py\)/g, (_, name) => `'\n${programs[name]?.replaceAll("'", "'\\''")}'`);
 }
 
-/** A further name of an agent, which lies beside it: clusters of earlier releases have resources with it. */
-function sameAs(name: string): string {
-  return `#!/bin/sh\n#\n# The agent ocf:kp2pcm:${name} by another name.\n\n. "\${0%/*}/${name}"\n`;
+/** Returns the text of an agent that only loads another agent from the same directory. */
+function createAlias(name: string): string {
+  return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
 }
 
-/**
- * Returns the agent that an alias loads and that must be installed with it, or undefined if the agent is not an alias.
- */
+/** Only the resources of earlier releases use these names of the VIP agent. */
+const earlierAgentNames = { address: createAlias('vip'), addresses: createAlias('vip') } as const;
+
+/** Returns the agent that an alias loads, which must be installed with it. Returns undefined for other agents. */
 export function agentBehind(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
@@ -64,8 +78,7 @@ export function agentBehind(name: AgentName): AgentName | undefined {
 /** The text of each file that a migration can install: the agents `ocf:kp2pcm:NAME`, the mail alert and the watcher. */
 export const agentText = {
   vip: inlineParts(vip),
-  address: sameAs('vip'),
-  addresses: sameAs('vip'),
+  ...earlierAgentNames,
   fifo: inlineParts(fifo),
   mail: inlineParts(mail),
   'no-accept': inlineParts(noAccept),
@@ -75,8 +88,8 @@ export const agentText = {
   'ip-route': inlineParts(ipRoute),
   rule: inlineParts(rule),
   track: inlineParts(track),
-  'track-file': sameAs('track'),
-  'track-process': sameAs('track'),
+  'track-file': createAlias('track'),
+  'track-process': createAlias('track'),
   vmac: inlineParts(vmac),
   'watcher.py': watcher,
 } as const;

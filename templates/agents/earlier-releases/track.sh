@@ -1,0 +1,38 @@
+# Compatibility with earlier releases of kp2pcm: this part runs checks between the monitors. Those releases left all
+# checks to their watcher and configured a monitor interval of 30 seconds, which is too slow for a check.
+
+# This is the number of seconds between two checks in such a cluster. It is empty in all other clusters.
+repeat_interval=
+if [ "$kind" = command ]; then
+  repeat_interval=${OCF_RESKEY_interval:-}
+elif [ "$monitor_ms" -eq 30000 ] && { [ "$kind" != interface ] || [ ! -f "$watcher_program" ]; }; then
+  repeat_interval=0.5
+fi
+
+print_interval_parameter() {
+  print_parameter interval string '' 'Interval of the script in seconds' \
+    'Leave this empty, so that each monitor operation runs the command. Clusters made by earlier releases of kp2pcm have a slow
+monitor and set the seconds between two runs here. A background process then repeats the check.'
+}
+
+# Starts the background process that repeats the check, unless that process is already running or is not needed.
+start_repeating_check() {
+  if [ -z "$repeat_interval" ]; then return 0; fi
+  setsid -f flock -n "$state_file.repeat" /bin/sh "$0" repeat </dev/null >/dev/null 2>&1
+}
+
+# Repeats the check until a stop or a start removes the lock file of this process.
+repeat_check() {
+  exec 7<"$state_file.repeat"
+  while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && read_state; do run_check 0; done
+}
+
+# Runs the action and exits if it is `repeat` or `watch`. The VIP agent of earlier releases calls `watch`.
+run_compatibility_action() { # ACTION
+  case $1 in
+    repeat) repeat_check ;;
+    watch) ensure_watcher ;;
+    *) return 0 ;;
+  esac
+  exit
+}

@@ -1,0 +1,17 @@
+# Compatibility with earlier releases of kp2pcm: their clusters call this agent by the names `address` and `addresses`.
+# Under those names it has different defaults, and `addresses` takes its list from the parameter of the same name.
+
+case $agent in
+  address) preferred_lft=${preferred_lft:-forever} ;;
+  addresses) ip=${OCF_RESKEY_addresses:-} length4='' length6='' nodad=' nodad' ;;
+esac
+
+is_called_as_addresses() {
+  [ "$agent" = addresses ]
+}
+
+print_addresses_parameter() {
+  print_parameter addresses string required 'VIPs' \
+    'IPv4 and IPv6 addresses with their prefix lengths, separated by spaces, such as 192.0.2.10/24. Write 192.0.2.10/24%eth1 for
+an address on an interface other than nic.'
+}
