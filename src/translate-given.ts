@@ -1,7 +1,7 @@
 import { missingIncludes, parserFindings, readerFindings } from '../grammar/reader/findings.ts';
 import { codesOf, type Diagnostic, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import { clusterFindings } from './cluster/findings.ts';
-import { withAccepted } from './companion/accepted.ts';
+import { applyAcceptedEntries } from './companion/accepted.ts';
 import type { Companion } from './companion/companion.ts';
 import { useFindings } from './diagnostics/catalogue.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
@@ -43,7 +43,10 @@ export function translateGiven(
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
   }
-  const said = withAccepted(translation.diagnostics, (translation.plan && read.companion.accepted) ?? []);
+  const said = applyAcceptedEntries(
+    translation.diagnostics,
+    (translation.plan && read.companion.accepted) ?? [],
+  );
   return {
     ...translation,
     diagnostics: putSeveralClustersFirst(sortDiagnostics([...said, ...read.diagnostics])),

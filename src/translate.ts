@@ -5,8 +5,8 @@ import { join } from './cluster/join.ts';
 import { isAccepted } from './companion/accepted.ts';
 import { completePlan } from './emit/commands.ts';
 import { draftCompanion } from './emit/companion-draft.ts';
-import { type ConfigDocument, configDocument } from './emit/config-document.ts';
-import { refuseForPlainScripts } from './emit/plain/refusals.ts';
+import { buildConfigDocument, type ConfigDocument } from './emit/config-document.ts';
+import { reportUnsupportedByPlainScripts } from './emit/plain/refusals.ts';
 import type { ElectionGroup } from './keepalived/election.ts';
 import { keepalivedFindings } from './keepalived/findings.ts';
 import { causes } from './keepalived/words/one-mistake-one-message.ts';
@@ -14,7 +14,7 @@ import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { checksOfStandbys } from './mapping/services/standby-checks.ts';
-import { failoverFaults, faultsOnce } from './plan/failover-faults.ts';
+import { listExistingProblems, mergeDuplicateProblems } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';
 import { inOrder, readNodes } from './read-nodes.ts';
 import { reportSeveralClusters } from './survey/several-clusters.ts';
@@ -42,7 +42,7 @@ export function translate(input: TranslateInput): Translation {
     const idle = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
-    const refusals = isPlain ? refuseForPlainScripts(plan, ofTheCluster) : [];
+    const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, ofTheCluster) : [];
     if (refusals.length > 0) return { diagnostics: inOrder(refusals), sources };
     const translation = { plan, diagnostics: ofTheCluster };
     const inPacemaker = (group: ElectionGroup) => asAnnounced(group, translation);
@@ -54,9 +54,11 @@ export function translate(input: TranslateInput): Translation {
       ...checksThatMoveNothing(cluster.value, elections, inPacemaker),
       ...checksOfStandbys(elections, inPacemaker),
     ];
-    const diagnosed = [...several, ...faultsOnce(inOrder(all))];
+    const diagnosed = [...several, ...mergeDuplicateProblems(inOrder(all))];
     // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.
-    const faults = failoverFaults(diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)));
+    const faults = listExistingProblems(
+      diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)),
+    );
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
   }
@@ -86,7 +88,7 @@ export function describeNodes(input: TranslateInput): Description {
   const described = readings.flatMap(({ configuration, ...said }) =>
     configuration ? { configuration, diagnostics: inOrder([...said.unread, ...said.diagnostics]) } : [],
   );
-  return { document: configDocument(described), diagnostics: all, sources };
+  return { document: buildConfigDocument(described), diagnostics: all, sources };
 }
 
 /**

@@ -7,7 +7,7 @@ import { companionFindings } from './findings.ts';
  * Turns each warning that kp2pcm.yaml accepts into a note with the user's reason, and reports entries that match no
  * warning.
  */
-export function withAccepted(
+export function applyAcceptedEntries(
   diagnostics: readonly Diagnostic[],
   accepted: readonly AcceptedMessage[],
 ): Diagnostic[] {

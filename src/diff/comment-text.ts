@@ -1,4 +1,4 @@
-import { literal } from '../emit/render.ts';
+import { escapeLiteralText } from '../emit/render.ts';
 
 /** GitHub accepts comments of at most 65,536 characters; the rest is for text that a workflow adds. */
 export const commentCharacters = 60_000;
@@ -9,7 +9,7 @@ export const commentCharacters = 60_000;
  */
 export function quoteForComment(text: string): string {
   const parts = text.split(/((?<![A-Za-z0-9])@[\w@./-]*\w)/);
-  return parts.map((part, index) => (index % 2 === 1 ? `\`${part}\`` : literal(part))).join('');
+  return parts.map((part, index) => (index % 2 === 1 ? `\`${part}\`` : escapeLiteralText(part))).join('');
 }
 
 /** Returns the first lines that together have at most this number of characters. */

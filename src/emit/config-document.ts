@@ -387,7 +387,7 @@ interface DescribedNode {
 }
 
 /** Puts the configurations of all nodes into one document of plain data, without secrets. */
-export function configDocument(nodes: readonly DescribedNode[]): ConfigDocument {
+export function buildConfigDocument(nodes: readonly DescribedNode[]): ConfigDocument {
   return { format: configFormat, nodes: nodes.map(nodeToJson) };
 }
 

@@ -58,7 +58,7 @@ handlebars.registerHelper({
   sh: quoteShellWord,
   comment: checkCommentLine,
   md: escapeSentence,
-  literal,
+  literal: escapeLiteralText,
   fenced: checkFencedLine,
   verbatim: checkHereDocument,
 });
@@ -109,7 +109,7 @@ function escapeSentence(text: unknown): string {
  * The template helper `{{literal text}}` escapes text from the configuration as a single line of Markdown. Its
  * backticks are escaped too.
  */
-export function literal(text: unknown): string {
+export function escapeLiteralText(text: unknown): string {
   return escapeMarkdown(collapseWhitespace(text));
 }
 

@@ -36,7 +36,7 @@ export class ElementIds {
    * attribute name cannot contain.
    */
   attribute(prefix: string, name: string): string {
-    const base = attributeName(prefix, name);
+    const base = toAttributeName(prefix, name);
     for (let number = this.nextAttribute.get(base) ?? 1; ; number++) {
       const attribute = number === 1 ? base : `${base}_${number}`;
       if (this.nextAttribute.has(attribute)) continue;
@@ -62,7 +62,7 @@ export const attributePrefixes = {
 } as const;
 
 /** Builds a node attribute name from letters, digits and `_` only, so that no version of pcs needs it quoted. */
-export function attributeName(prefix: string, name: string): string {
+export function toAttributeName(prefix: string, name: string): string {
   return `${prefix}_${name.replace(/[^A-Za-z0-9_]+/g, '_')}`;
 }
 

@@ -6,7 +6,7 @@ import { type FailoverFault, placeOf } from './plan.ts';
  * Merges identical messages about problems of the existing failover into the first one, and adds the other locations to
  * it as notes. Messages with different suggested fixes stay separate. The order is kept.
  */
-export function faultsOnce(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function mergeDuplicateProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const alike = groupedBy(
     diagnostics.filter(({ isOfToday }) => isOfToday),
     ({ summary, detail, help, suggestion }) => JSON.stringify([summary, detail, help, suggestion]),
@@ -27,9 +27,9 @@ const rankBySeverity = ({ code }: Diagnostic) =>
   /^KP2(?:03|04|08|13|14|15)$/.test(code) ? 0 : /^KP(?:146|158|222|223|358)$/.test(code) ? 1 : 2;
 
 /** Extracts the problems of the existing Keepalived setup from the messages, with the most severe problem first. */
-export function failoverFaults(diagnostics: readonly Diagnostic[]): FailoverFault[] {
+export function listExistingProblems(diagnostics: readonly Diagnostic[]): FailoverFault[] {
   const found = diagnostics.flatMap(({ suggestion: _, ...said }) => (said.isOfToday ? said : []));
-  return faultsOnce(found)
+  return mergeDuplicateProblems(found)
     .sort((one, other) => rankBySeverity(one) - rankBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
       // The report prints the summary as a statement, so a trailing question is reworded.

@@ -1,5 +1,5 @@
 import { quoteForComment } from '../diff/comment-text.ts';
-import { literal } from '../emit/render.ts';
+import { escapeLiteralText } from '../emit/render.ts';
 import { listOf } from '../emit/report-instances.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Survey, SurveyedCluster } from './survey.ts';
@@ -98,7 +98,9 @@ function renderAsMarkdown(survey: Survey): string {
     toCell(cluster.wrongToday),
     toCell(cluster.manualSteps),
     toCell(cluster.agents),
-    cluster.command === undefined ? 'none' : `<code>${literal(visibleLine(cluster.command))}</code>`,
+    cluster.command === undefined
+      ? 'none'
+      : `<code>${escapeLiteralText(visibleLine(cluster.command))}</code>`,
   ]);
   const heads = ['Cluster', 'Nodes', 'VIPs', 'Existing problems', 'Manual steps', 'kp2pcm agents', 'Command'];
   const table = [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`);

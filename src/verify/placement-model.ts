@@ -18,7 +18,7 @@ import {
 } from '../keepalived/election.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
 import { contentsOf, primitivesIn, servicesOf } from '../plan/contents.ts';
-import { attributeName, attributePrefixes } from '../plan/element-ids.ts';
+import { attributePrefixes, toAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
 import { instanceOf } from './deviations.ts';
@@ -157,7 +157,7 @@ function objectOf(
       kind !== 'interface' && from.some((span) => origin.from.some((place) => isAt(span, place))),
   );
   const named = (attribute = '') =>
-    defined.find(({ kind, name }) => attributeName(attributePrefixes[kind], name) === attribute);
+    defined.find(({ kind, name }) => toAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
   // If an attribute name was already in use, the plan has appended a number to it.
   return named(attribute) ?? named(attribute?.replace(/_\d+$/, '')) ?? defined[0];

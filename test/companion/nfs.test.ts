@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { refuseForPlainScripts } from '../../src/emit/plain/refusals.ts';
+import { reportUnsupportedByPlainScripts } from '../../src/emit/plain/refusals.ts';
 import { parseExports } from '../../src/keepalived/services/storage-files.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import { initCompanion, translate } from '../../src/translate.ts';
@@ -88,7 +88,9 @@ describe('the translation', () => {
       'IPaddr2 10s',
       'nfsnotify 30s',
     ]);
-    expect(refuseForPlainScripts(plan)).toMatchObject([{ summary: '--plain cannot migrate an NFS server' }]);
+    expect(reportUnsupportedByPlainScripts(plan)).toMatchObject([
+      { summary: '--plain cannot migrate an NFS server' },
+    ]);
     expect(primitives.filter(({ agent }) => agent.includes('kp2pcm'))).toEqual([]);
     expect(primitive('nfs-server')?.attributes['nfs_server_scope']).toBe('nfs-192.0.2.50');
     expect(plan.files.map(({ path }) => path)).toEqual(['/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf']);

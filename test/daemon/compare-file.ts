@@ -4,7 +4,7 @@ import { readNode } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { diskFileTree } from '../../src/cli/disk-file-tree.ts';
-import { configDocument } from '../../src/emit/config-document.ts';
+import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { understand } from '../../src/keepalived/understand.ts';
 import { askDaemon, checkerProcess, type Verdict } from './ask-daemon.ts';
@@ -84,7 +84,7 @@ export function readFile(file: string, configId: string, release: Release): Read
   const ast = parse(source.logical);
   const { value: configuration, diagnostics } = understand(ast.value, configId, path, release);
   const remarks = [...found, ...ast.diagnostics, ...diagnostics];
-  const [node] = configDocument([{ configuration, diagnostics: [] }]).nodes as [ConfigNode];
+  const [node] = buildConfigDocument([{ configuration, diagnostics: [] }]).nodes as [ConfigNode];
   return {
     release,
     configuration,

@@ -1,14 +1,14 @@
 import { SocketAddress } from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ConfigDocument, configDocument } from '../../src/emit/config-document.ts';
+import { buildConfigDocument, type ConfigDocument } from '../../src/emit/config-document.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 function nodeOf(text: string): ConfigDocument['nodes'][number] {
   const { value, diagnostics } = understandText(text);
-  const [node] = configDocument([{ configuration: value, diagnostics }]).nodes;
+  const [node] = buildConfigDocument([{ configuration: value, diagnostics }]).nodes;
   if (!node) throw new Error('no node');
   return node;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findings, report } from '../../grammar/source/diagnostic.ts';
 import { emitReport } from '../../src/emit/report.ts';
-import { failoverFaults, faultsOnce } from '../../src/plan/failover-faults.ts';
+import { listExistingProblems, mergeDuplicateProblems } from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
@@ -23,7 +23,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
     report(sample.marked, { ...said, after: 'After the migration it is alive.' }),
     report(sample.other, said),
   ];
-  const faults = failoverFaults(faultsOnce(messages));
+  const faults = listExistingProblems(mergeDuplicateProblems(messages));
   expect(faults.map(({ detail, from }) => [detail, from.map(({ file }) => file)])).toEqual([
     ['It moves nothing. After the migration it is the same.', ['lb1.conf', 'lb2.conf']],
     ['It moves nothing. After the migration it is alive.', []],
@@ -39,7 +39,10 @@ it('a node that can never take over comes before a check that moves nothing', ()
     report(sample.marked, { summary: 'chk is dead' }),
     report(away, { summary: 'lb2 is away' }),
   ];
-  expect(failoverFaults(messages).map(({ summary }) => summary)).toEqual(['lb2 is away', 'chk is dead']);
+  expect(listExistingProblems(messages).map(({ summary }) => summary)).toEqual([
+    'lb2 is away',
+    'chk is dead',
+  ]);
 });
 
 it('what is wrong with today’s failover is the first thing that MIGRATION.md says, until somebody accepts it', () => {

@@ -12,7 +12,10 @@ interface Obstacle {
 }
 
 /** Returns one error for each kind of feature in the plan that the plain scripts cannot migrate safely. */
-export function refuseForPlainScripts(plan: Plan, diagnostics: readonly Diagnostic[] = []): Diagnostic[] {
+export function reportUnsupportedByPlainScripts(
+  plan: Plan,
+  diagnostics: readonly Diagnostic[] = [],
+): Diagnostic[] {
   if (profileOf(plan) === 'fast')
     return [
       reportObstacle({
