@@ -18,7 +18,7 @@ misplaced() { # RESOURCE NODE
 fault_of() { # RESOURCE "NODE-THAT-HAS-IT..."
   local places address=${plan["address $1"]}
   case $2 in
-    '') echo "$address is on no node" ;;
+    '') echo "$address is down" ;;
     *' '*) echo "$address is on more than one node: $2" ;;
     *)
       places=$(misplaced "$1" "$2")

@@ -9,8 +9,8 @@ let_migrate_only_safely() { # FILE
   said=$(on_each "${reachable_nodes[*]}" node_old_pacemaker) || true
   if [[ -z $said ]]; then return 0; fi
   on_file sed -i -E "/$setting/d" "$1"
-  warn "Pacemaker is too old to migrate addresses safely (${said//$'\n'/, }): at each move they are stopped, then started," \
-    "and away for some tenths of a second. After its update start migrate.sh again."
+  warn "Pacemaker is too old to migrate VIPs safely (${said//$'\n'/, }). Each move stops and then starts them, with a" \
+    "few tenths of a second of downtime. Run migrate.sh again after you have updated Pacemaker."
 }
 
 # Its release, if an interrupted migration can go wrong: up to 2.0.4, and 2.1.5 unless the distribution has mended it.

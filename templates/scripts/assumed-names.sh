@@ -7,7 +7,7 @@ hooks[after_options]+=' name_assumed_nodes'
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 describe_peer_option() {
-  printf '\n%s\n' '  --peer NAME   what uname -n prints on another node; can be repeated. Without it the script asks once.'
+  printf '\n%s\n' '  --peer NAME   name of another node (uname -n); can be repeated. Without it, the script asks once.'
 }
 
 name_assumed_nodes() {
@@ -26,14 +26,14 @@ name_assumed_nodes() {
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
-    read -r -p "The plan has ${#nodes[@]} nodes. Known: ${names[*]}. What does uname -n print on the rest? " peers || true
+    read -r -p "The plan has ${#nodes[@]} nodes. Known: ${names[*]}. Names of the others (uname -n): " peers || true
     read -ra names <<<"$(list_once "${names[*]} ${peers//,/ }")"
   fi
   if ((${#names[@]} == ${#nodes[@]})); then
     match_node_names "${names[*]}" "${given[@]}"
   elif [[ $dry_run == no || -n $peers ]]; then
-    die "The plan has ${#nodes[@]} nodes, and these are known: ${names[*]}. Name each other node with --peer NAME." \
-      "Nothing has been changed."
+    die "The plan has ${#nodes[@]} nodes, but only these names are known: ${names[*]}. Name each other node with" \
+      "--peer NAME. Nothing has been changed."
   fi
 }
 
@@ -80,7 +80,7 @@ set_node_names() { # NAME...
   local name entry number
   for name in "$@"; do
     if [[ ! $name =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ || $name != *[!0-9.]* ]]; then
-      die "$(quoted "$name") is not a host name. Give what uname -n prints on that node. Nothing has been changed."
+      die "$(quoted "$name") is not a host name. Use the output of uname -n on that node. Nothing has been changed."
     fi
   done
   if [[ ${CLUSTER_NAME:-} == "$(name_after_nodes "${nodes[@]}")" ]]; then CLUSTER_NAME=$(name_after_nodes "$@"); fi

@@ -2,8 +2,8 @@ usage() {
   cat <<'END'
 usage: bash backup.sh [--dry-run]
 
-  --dry-run   show what it would do
-  --help      show this
+  --dry-run   print what would be saved, and change nothing
+  --help      show this help
 END
 }
 

@@ -26,7 +26,7 @@ node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
   # With inhibit_on_failure. Keepalived leaves the weight of a server that it finds.
-  sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1 has the weight 0. If it keeps that once it is well: ipvsadm --edit-server/p' <<<"${known:-}"
+  sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1 has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/p' <<<"${known:-}"
   "$@" &
   pid=$!
   while ((patience > 0)); do
@@ -43,7 +43,8 @@ node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
       { declare -f node_give_weights && echo "node_give_weights ${spared@Q}"; } >"$file" &&
-      systemd-run --quiet --on-active=5min bash "$file" || echo "No timer gives these their weights:$spared"
+      systemd-run --quiet --on-active=5min bash "$file" ||
+      echo "No timer could be started to restore these weights:$spared"
   fi
   wait "$pid"
 }
@@ -66,9 +67,9 @@ check_checkers() {
     if ! is_reachable "$node"; then continue; fi
     state=$(on "$node" systemctl show --property=ActiveState,UnitFileState "$CHECKER_UNIT" | sort | tr '\n' ' ')
     case $state in
-      'ActiveState=active UnitFileState=enabled ') ok "Keepalived checks the servers on $node" ;;
+      'ActiveState=active UnitFileState=enabled ') ok "Keepalived checks the real servers on $node" ;;
       'ActiveState=active '*) bad "$CHECKER_UNIT would not start at the next boot of $node" ;;
-      *) bad "$CHECKER_UNIT does not run on $node: the servers are not checked there" ;;
+      *) bad "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
     esac
   done
 }

@@ -23,7 +23,7 @@ find_earlier_plan() {
   if ! has_earlier_plan || is_cutover_under_way; then
     work_in "$own"
   elif in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
-    die "The cluster is in maintenance mode, and not by this script. End that first."
+    die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
   else
     changing=yes
   fi
@@ -51,7 +51,7 @@ show_change() {
   look_at_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
   make_configuration
   compare_with_cluster
-  say "What changes in the plan:"
+  say "Changes in the plan:"
   for node in $leaving_nodes; do say "  $node leaves the cluster"; done
   for node in ${cluster[missing]}; do say "  $node joins the cluster"; done
   # Releases before 0.2.0 have left no script.
@@ -60,9 +60,9 @@ show_change() {
   fi
   if made_here; then dry_run=yes compare_token; fi
   tell_profile
-  say "What becomes of the addresses:"
+  say "Effect on the VIPs:"
   tell_addresses
-  stop_at_problems "The cluster is as it was."
+  stop_at_problems "The cluster has not been changed."
 }
 
 # Releases before 0.3.0 name no profile in their scripts. Their clusters with agents of kp2pcm are of the fast one.
@@ -120,7 +120,7 @@ compare_with_cluster() {
   done <"$scratch/said"
   for file in "$scratch"/{first,next}.xml; do
     if declare -F put_in_secrets >/dev/null; then put_in_secrets "$file" "$file"; fi
-    die_unless_valid "$file" "Pacemaker refuses the changed configuration. The cluster is as it was."
+    die_unless_valid "$file" "Pacemaker refuses the changed configuration. The cluster has not been changed."
   done
   dry_run=no CIB_file=$scratch/first.xml pin_groups "${moving_groups[@]}" >/dev/null
 }
@@ -147,26 +147,26 @@ tell_addresses() {
     later=${pacemaker["runs $id"]:-}
     why=$(sed -nE "s/^ *\* [A-Z][a-z]+ +$id .*( due to .*)/\1/p" <<<"$actions")
     if [[ -z $now$later ]]; then
-      if [[ -n ${plan["place $resource $this_node"]:-} ]]; then say "  ${plan["address $resource"]} stays on no node"; fi
+      if [[ -n ${plan["place $resource $this_node"]:-} ]]; then say "  ${plan["address $resource"]} stays down"; fi
     elif [[ -z ${plan["place $resource $this_node"]:-} ]]; then
       say "  ${plan["address $resource"]} is removed from $now"
     elif [[ -z $later ]]; then
-      problem "${plan["address $resource"]} is on $now, and would be on no node$why."
+      problem "${plan["address $resource"]} is on $now, and would be down after the change$why."
     elif [[ -z $now ]]; then
       say "  ${plan["address $resource"]} is added on $later"
     elif [[ $now != "$later" ]]; then
-      cost=', and is away for a moment'
-      if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without a break'; fi
+      cost=', with a short downtime'
+      if grep -qE "action: +$id +migrate_from on $later\$" <<<"$actions"; then cost=', without downtime'; fi
       say "  ${plan["address $resource"]} moves from $now to $later$cost$why"
     elif [[ -n $(misplaced "$resource" "$now") ]]; then
-      say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, and is away for a moment"
+      say "  ${plan["address $resource"]} on $now becomes ${plan["place $resource $now"]}, with a short downtime"
     elif [[ -z $taken_over ]] && grep -qE "action: +$id +stop on $now\$" <<<"$actions"; then
-      say "  ${plan["address $resource"]} starts again on $now, and is away for a moment$why"
+      say "  ${plan["address $resource"]} restarts on $now, with a short downtime$why"
     else
       stay+=" ${plan["address $resource"]}"
     fi
   done
-  if [[ -n $stay ]]; then say "  where they are, without a break:$stay"; fi
+  if [[ -n $stay ]]; then say "  stay where they are, without downtime:$stay"; fi
 }
 
 push_change() {
@@ -215,12 +215,12 @@ give_cluster() { # first|next
       sed -E "/<source /s/ num_updates=\"[^\"]*/ num_updates=\"$updates/
         /<target /s/ num_updates=\"[^\"]*/ num_updates=\"$((updates + 1))/" >"$scratch/patch.xml" || true
     if [[ ! -s $scratch/patch.xml ]]; then return 0; fi
-    if doing "give the cluster these changes" cibadmin --patch --xml-file "$scratch/patch.xml"; then
+    if doing "apply these changes to the cluster" cibadmin --patch --xml-file "$scratch/patch.xml"; then
       settle
       return 0
     fi
   done
-  die "Pacemaker has refused the change: see above."
+  die "Pacemaker has refused the change. See above."
 }
 
 # Running, as it is, and at boot as before the migration.
@@ -231,8 +231,8 @@ give_back_to_systemd() {
       if grep -qsxF "$unit.service enabled" "$WORK_DIR/backup/$node/services"; then
         run on "$node" systemctl enable "$unit.service"
       else
-        warn "The cluster does not run $unit on $node any more, and systemd does not start it at boot." \
-          "If it did before the migration: systemctl enable $unit"
+        warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \
+          "before the migration, run: systemctl enable $unit"
       fi
     done
   done

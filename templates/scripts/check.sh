@@ -2,10 +2,10 @@ usage() {
   cat <<'END'
 usage: bash check.sh [--brief | --drill] [--yes]
 
-  --brief   one line and an exit code for Nagios, Icinga and the like; takes no lock
-  --drill   failover test: send each node to standby and back, and look what moves
-  --yes     ask nothing
-  --help    show this
+  --brief   print one line and exit like a Nagios or Icinga plugin; takes no lock
+  --drill   test failover: put each node on standby and back, and check where the groups move
+  --yes     do not ask for confirmation
+  --help    show this help
 END
 }
 
@@ -13,7 +13,7 @@ on_standby=
 
 end_standby() {
   if [[ -z $on_standby ]]; then return 0; fi
-  run pcs node unstandby "$on_standby" || warn "$on_standby is still on standby: pcs node unstandby $on_standby"
+  run pcs node unstandby "$on_standby" || warn "$on_standby is still on standby. Run: pcs node unstandby $on_standby"
   on_standby=
 }
 
@@ -23,7 +23,7 @@ drill_node() { # NODE
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
-  confirm "Send $1 to standby? All that it runs moves or stops:$running"
+  confirm "Put $1 on standby? These resources will move or stop:$running"
   # An end by a key or a lost terminal must not leave it there.
   on_standby=$1
   trap end_standby EXIT
@@ -36,7 +36,7 @@ drill_node() { # NODE
     if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
     place=${holders[${plan["members $group"]%% *}]:-no node}
     went_to[$group]=$place
-    judge "$group has left $1" "$1 is on standby, and $group is on $place" test "$place" != "$1"
+    judge "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
   done
   end_standby
   settle
@@ -48,7 +48,7 @@ drill_node() { # NODE
     if [[ -n ${plan["delay $group"]:-} ]]; then wait_for_failback "$group" "$1"; fi
     place=${pacemaker["runs $first"]:-no node}
     text="$group went to ${went_to[$group]} and is on $place"
-    judge "$text, as it should be" "$text, and should be on $wanted" test "$place" = "$wanted"
+    judge "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
   done
   settle
   run_all "${hooks[place_checks]}"
@@ -111,7 +111,7 @@ main() {
   fi
   run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
   if [[ ${option[drill]:-} == yes ]]; then
-    if ((problems > 0)); then die "No failover test while a check fails."; fi
+    if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_other_run
     for node in "${nodes[@]}"; do drill_node "$node"; done
   fi

@@ -24,7 +24,7 @@ check_addresses() {
   look
   for resource in "${resources[@]}"; do
     fault=$(fault_of "$resource" "${holders[$resource]:-}")
-    if [[ $fault == *' is on no node' ]]; then fault+=$(failing_everywhere "$resource"); fi
+    if [[ $fault == *' is down' ]]; then fault+=$(failing_everywhere "$resource"); fi
     judge "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
       bad "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
@@ -33,7 +33,7 @@ check_addresses() {
   for resource in "${former[@]}"; do
     for node in ${holders[$resource]:-}; do
       # Clients may use it, so no command that deletes it is advised.
-      bad "$resource is of an earlier plan, and still on $node (${says["$node has $resource"]}). This plan does not move it."
+      bad "$resource of an earlier plan is still on $node (${says["$node has $resource"]}). This plan does not move it."
     done
   done
 }
@@ -45,9 +45,9 @@ failing_everywhere() { # RESOURCE
   for item in ${plan[watched]}; do
     if [[ ${plan["needed $item"]} != *" ${plan["group $1"]:-} "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
-      if [[ $(state_on "$item" "$node") != bad ]]; then continue 2; fi
+      if [[ $(state_on "$item" "$node") != failing ]]; then continue 2; fi
     done
-    printf ', since %s is good on none' "${plan["tracker $item"]}"
+    printf ', because %s fails on every node' "${plan["tracker $item"]}"
   done
 }
 
@@ -62,15 +62,15 @@ check_groups() {
       fi
     done
     best=$(best_of "$group")
-    place="which has the best score"
+    place="which has the highest score"
     if [[ $holding != "$best" ]]; then
-      place="and not on $best: it does not go back by itself, or a check there takes from the score (crm_simulate -sL)"
+      place="not on $best. Either it does not fail back, or a check lowers the score there (crm_simulate -sL)"
     fi
     ok "$group runs on $holding, $place"
     for resource in ${pacemaker["parts $group"]:-}; do
       if [[ -n ${plan["address $resource"]:-} ]]; then continue; fi
       place=${pacemaker["runs $resource"]:-no node}
-      judge "$resource runs there too" "$resource of $group runs on $place, and not where the group does" \
+      judge "$resource runs there too" "$resource of $group runs on $place, apart from its group" \
         test "$place" = "$holding"
     done
   done
@@ -80,11 +80,11 @@ state_on() { # ATTRIBUTE-OR-SERVICE NODE
   local value=${pacemaker["attribute $2 $1"]:-}
   if [[ " ${pacemaker["runs $1"]:-} " == *" $2 "* ]]; then value=runs; fi
   case $value in
-    "${plan["bad $1"]}") echo bad ;;
+    "${plan["bad $1"]}") echo failing ;;
     '') echo 'not known' ;;
     # Keepalived ignores it too.
-    absent) echo 'not tracked, since its command is not there or its user is not,' ;;
-    *) echo good ;;
+    absent) echo 'not tracked, because its command or its user does not exist,' ;;
+    *) echo healthy ;;
   esac
 }
 
@@ -105,19 +105,19 @@ check_watched() {
         read_cluster "$this_node"
         state=$(state_on "$item" "$node")
       done
-      if [[ $state == good ]]; then
-        ok "$name is good on $node"
+      if [[ $state == healthy ]]; then
+        ok "$name is healthy on $node"
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
-        bad "$name reports nothing on $node, so a failure there would not be noticed: see pcs status"
+        bad "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
       else
         say "note    $name is $state on $node"
       fi
-      if [[ $state == good || $state == 'not tracked'* ]]; then able+="$node "; fi
+      if [[ $state == healthy || $state == 'not tracked'* ]]; then able+="$node "; fi
     done
     if [[ -z $able ]]; then
-      bad "$name is good on no node: see what it looks at (pcs resource config $name)"
+      bad "$name is not healthy on any node. To see what it checks: pcs resource config $name"
     elif [[ -n ${plan["needed $item"]} && $places == *' '?* && $able != *' '?* ]]; then
-      bad "$name is good on ${able% } alone: if that node fails, the addresses have nowhere to go"
+      bad "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
     fi
   done
 }
@@ -129,21 +129,21 @@ check_cluster() {
     state=${pacemaker["node $node"]:-}
     # The end of maintenance may stop a VIP whose checks fail everywhere, so that command is not advised.
     case $state in
-      standby) bad "$node is on standby: nothing can move there (pcs node unstandby $node)" ;;
-      maintenance) bad "$node is in maintenance mode: nothing can move there, or away from there" ;;
+      standby) bad "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
+      maintenance) bad "$node is in maintenance mode, so nothing can move to it or away from it" ;;
     esac
   done
   tell_names
   judge "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
-  judge "no action has failed" "actions have failed: see pcs status" test -z "${pacemaker[failure]:-}"
-  judge "the cluster is not in maintenance mode" "the cluster is in maintenance mode: it looks after nothing" \
+  judge "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
+  judge "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
     test "$(cluster_property maintenance-mode)" != true
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
-    bad "constraints of the cutover are left: run migrate.sh --step cutover again"
+    bad "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   check_constraints
   moves=$(planned_moves --live-check)
-  judge "nothing is about to move" "about to happen:"$'\n'"$moves" test -z "$moves"
+  judge "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
   judge "crm_verify accepts the configuration" "crm_verify -LV complains" is_valid --live-check
 }
 
@@ -151,16 +151,16 @@ tell_names() {
   local name node cure found=
   for name in ${says["$this_node address"]:-}; do
     if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
-    found=yes cure='write its address there as ring0_addr, then: pcs cluster sync'
+    found=yes cure='Write its IP address as ring0_addr, then run: pcs cluster sync'
     if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then
-      cure='migrate.sh, started again, writes its address instead'
+      cure='Run migrate.sh again to replace it with the IP address.'
     fi
-    say "note    corosync.conf names $name, which /etc/hosts has to know at each start: $cure"
+    say "note    corosync.conf uses the name $name, which must resolve whenever Corosync starts. $cure"
   done
   for node in ${found:+"${nodes[@]}"}; do
     if [[ -z ${says["$node cloud-init"]:-} ]]; then continue; fi
-    say "note    cloud-init writes /etc/hosts of $node anew at each boot (manage_etc_hosts): Corosync, and the ssh of" \
-      "these scripts, may then miss the names. Set it to false, or add the nodes to /etc/cloud/templates/hosts.*"
+    say "note    cloud-init rewrites /etc/hosts on $node at each boot, so Corosync and ssh may fail to resolve the" \
+      "node names. Set manage_etc_hosts to false, or add the nodes to /etc/cloud/templates/hosts.*"
   done
 }
 
@@ -169,18 +169,18 @@ check_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
     if [[ " ${planned_ids[*]} " != *" $resource "* || $id == kp-cutover-* ]]; then continue; fi
-    text="holds $resource, or keeps it off a node ($id)"
+    text="pins $resource to a node or bans it from one ($id)"
     planned=${plan["score $resource $node"]:-}
     if [[ $id == cli-* && -n $node ]]; then
-      bad "a move by hand still $text: crm_resource --clear --resource $resource"
+      bad "a manual move still $text. Run: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
       if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
-      say "note    ${end:+until $end }a move by hand $text: crm_resource --clear --resource $resource"
+      say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
       # pcs has put it in the place of the plan's score.
-      say "note    a constraint that is not from the plan $text:" \
-        "pcs constraint delete $id${planned:+; pcs constraint location $resource prefers $node=$planned}"
+      say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
+        "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi
   done < <(cibadmin --query --scope constraints 2>/dev/null | awk -v OFS='|' '
     function value(name) { split($0, part, " " name "=\""); sub(/".*/, "", part[2]); return part[2] }
@@ -202,7 +202,7 @@ check_boot() {
     else
       ok "Keepalived is stopped and disabled on $node"
     fi
-    text="the cluster does not start when $node boots, and Keepalived does not either (pcs cluster enable $node)"
+    text="neither the cluster nor Keepalived starts when $node boots (pcs cluster enable $node)"
     if [[ ${says["$node cluster-boot"]} == enabled ]]; then
       ok "the cluster starts when $node boots"
     elif made_here; then
@@ -215,11 +215,11 @@ check_boot() {
 
 check_fencing() {
   if [[ $(cluster_property stonith-enabled) != false && $(cluster_property fencing-enabled) != false ]]; then
-    ok "fencing is not switched off"
+    ok "fencing is not disabled"
   elif plans_fencing; then
-    bad "fencing is switched off, and the plan has it on"
+    bad "fencing is disabled, but the plan enables it"
   else
-    say "FENCING IS OFF, as with Keepalived: a node that stops responding is considered failed, and an address that" \
-      "cannot be stopped is not moved."
+    say "FENCING IS OFF, as it was with Keepalived. A node that stops responding is assumed to be down, and a VIP" \
+      "that cannot be stopped does not move."
   fi
 }

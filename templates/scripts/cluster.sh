@@ -25,16 +25,16 @@ find_cluster() {
   name=${says["${cluster[inside]%% *} cluster"]:-}
   if [[ -z ${cluster[inside]} ]]; then
     cluster[state]=none
-    cluster[text]="There is no cluster yet: the step cluster makes $CLUSTER_NAME."
+    cluster[text]="There is no cluster yet. The cluster step creates $CLUSTER_NAME."
   elif ! is_one_cluster "$name"; then
     cluster[state]=foreign
-    cluster[text]="The nodes belong to different clusters, or to $name and one has lost its corosync.conf: no cluster"
-    cluster[text]+=" is ever destroyed here. If a new machine has the name of an old one, let the others forget that:"
-    cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then start this script again, which adds it."
+    cluster[text]="The nodes belong to different clusters, or a member of $name has lost its corosync.conf. This"
+    cluster[text]+=" script never destroys a cluster. If a new machine has the name of an old node, remove that node:"
+    cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then run this script again to add the new one."
     cluster[text]+=" If the new machine is already up, run this before the removal: pcs host auth NODE -u hacluster"
     if [[ -e $WORK_DIR/making-cluster && " ${!says[*]} " != *' resource '* ]] && made_here; then
       cluster[state]=none
-      cluster[text]="An earlier run began to make the cluster $CLUSTER_NAME: the step cluster makes it again."
+      cluster[text]="An earlier run left the cluster $CLUSTER_NAME unfinished. The cluster step creates it again."
       cluster[spare]+=${cluster[inside]}
       cluster[missing]+=${cluster[inside]}
       cluster[inside]=
@@ -44,9 +44,8 @@ find_cluster() {
     cluster[text]="The nodes belong to the cluster $name, which is kept."
   else
     cluster[state]=partial
-    cluster[text]="Of the nodes ${cluster[inside]% } belong to the cluster $name, which is kept: the step cluster adds"
-    cluster[text]+=" ${cluster[missing]% } to it. What it runs already may start there or move there too: keep it off"
-    cluster[text]+=" first (pcs constraint location), if it must not."
+    cluster[text]="The cluster $name on ${cluster[inside]% } is kept. The cluster step adds ${cluster[missing]% } to it."
+    cluster[text]+=" Existing resources may then start or move there, unless you ban them (pcs constraint location)."
   fi
 }
 
@@ -77,7 +76,7 @@ read_password() {
     echo
   fi
   if [[ -z $password ]]; then
-    die "The password of hacluster (passwd hacluster) is needed: --password-file FILE. Nothing has been changed."
+    die "The password of hacluster (passwd hacluster) is needed. Add --password-file FILE. Nothing has been changed."
   fi
 }
 
@@ -89,8 +88,7 @@ authorize() { # ON-NODE COMMAND...
 
 end_spare_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
-  say "${cluster[spare]% }: the cluster there has no resources. It is the one that Debian's packages start, or that" \
-    "an earlier run began to make."
+  say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
   # One that has just started would take up to 20 s to stop. systemd starts again what was killed, which needs the file.
   run on_each "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
@@ -141,7 +139,7 @@ make_cluster() {
     # Where nothing is left of it, a cluster that is there at the next run is an administrator's.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then forget making-cluster; fi
     # On busy machines pcs gives up waiting while a node is still on its way (seen).
-    if [[ ${cluster[state]} != there ]]; then die "pcs has not made the cluster: see above."; fi
+    if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
   fi
   run on_each "${nodes[*]}" node_shorten_first_election || true
   run pcs cluster start --all
@@ -170,14 +168,14 @@ add_missing_nodes() {
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
     run on "$member" pcs cluster node add "$node" $links --start --enable --wait=60 ||
-      say "Is $node in the cluster anyway?"
+      say "Checking whether $node has joined the cluster anyway."
   done
   if [[ $dry_run == yes ]]; then return 0; fi
   # pcs also fails when it gives up waiting for a start.
   find_cluster
   if [[ ${cluster[state]} == there ]]; then return 0; fi
   for node in ${cluster[missing]}; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
-  die "pcs has not added ${cluster[missing]% }: see above. Add them on $member, with an address for each link."
+  die "pcs failed to add ${cluster[missing]% }. See above. Add the node manually on $member, with an address per link."
 }
 
 step_cluster() {
@@ -203,7 +201,7 @@ step_cluster() {
   fi
   until all_online; do
     ((patience-- > 0)) ||
-      die "Not all of ${nodes[*]} are online: see pcs status. An existing cluster is not started here."
+      die "Not all of ${nodes[*]} are online. See pcs status. This script does not start an existing cluster."
     sleep 0.5
   done
   if made_here && [[ $(cluster_property dc-deadtime) == 1s ]]; then
@@ -216,10 +214,10 @@ step_cluster() {
       continue
     elif made_here; then
       run pcs cluster enable --all ||
-        die "The cluster would not start at the next boot, nor will Keepalived after the cutover. See above."
+        die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
       # Some administrators start a cluster manually on purpose: theirs is left so.
-      warn "The cluster does not start when $node boots, and Keepalived will not either: pcs cluster enable $node"
+      warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
   share_notes
@@ -250,8 +248,8 @@ compare_token() {
     # Up to 3.1.10 Corosync sets the timers of the links by the token that it had before.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
-    warn "Corosync's token is $token ms in this cluster: failover takes about $((token * 22 / 10000)) s. With $TOKEN ms it" \
-      "is about as fast as with Keepalived: pcs cluster config update totem token=$TOKEN token_coefficient=0"
+    warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \
+      "it about as fast as with Keepalived, run: pcs cluster config update totem token=$TOKEN token_coefficient=0"
   fi
 }
 

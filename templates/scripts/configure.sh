@@ -38,7 +38,7 @@ run_python() { # OPTION...
 
 run_one_by_one() { # NUMBER-OF-WORDS PROGRAM WORD...
   while (($# > 0)); do
-    env "${@:2:$1}" </dev/null || { echo "This has failed: ${*:2:$1}" && return 1; }
+    env "${@:2:$1}" </dev/null || { echo "This command failed: ${*:2:$1}" && return 1; }
     shift "$(($1 + 1))"
   done
 }
@@ -78,7 +78,7 @@ set_properties() { # NAME=VALUE...
     if [[ -z $kept ]]; then
       set+=("$planned")
     elif [[ $kept != "$planned" ]]; then
-      warn "The cluster has $kept, which stays. The plan would set $planned."
+      warn "The cluster keeps its setting $kept. The plan would set $planned."
     fi
   done
   if ((${#set[@]} > 0)); then queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
@@ -100,9 +100,9 @@ leave_links_to_the_plan() { # FILE
 is_configured() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
   if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(plan_sum)" ]]; then
-    die "The cluster has some of the resources ${planned_ids[*]} already, and not from this plan."
+    die "The cluster already has some of the resources ${planned_ids[*]}, and this plan did not create them."
   fi
-  say "The configuration is in the cluster already."
+  say "The cluster already has this configuration."
 }
 
 plan_sum() {
@@ -117,7 +117,7 @@ check_new_configuration() { # FILE-AS-IT-WAS
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
   # --config replaces the configuration: what somebody has changed since must not get lost.
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
-    die "The cluster has been changed meanwhile. Run the step again."
+    die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
   note pushed "$(plan_sum)"
 }
@@ -127,9 +127,9 @@ finish_removal() {
   if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(plan_sum)" ]] && in_maintenance; then note removing-plan; fi
   if [[ ! -e $WORK_DIR/removing-plan ]]; then return 0; fi
   if ! in_maintenance; then
-    die "A rollback.sh was interrupted, and the cluster is not in maintenance mode any more. Run it to its end first."
+    die "rollback.sh was interrupted, and the cluster has left maintenance mode since. Run rollback.sh again first."
   fi
-  say "The cluster has an earlier plan, or a part of it, in maintenance mode. It is removed first."
+  say "The cluster is in maintenance mode and still has all or part of an earlier plan. That plan is removed first."
   note holding-still
   find_earlier_elements
   remove_plan "$this_node"
@@ -151,10 +151,10 @@ look_at_cluster() { # FILE ["LEAVING-NODE... "]
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
     done
   elif grep -qE '<(primitive|bundle) ' "$1"; then
-    say "The cluster runs other resources: its properties stay. Pacemaker looks after none of them until the cutover."
+    say "The cluster runs other resources, so its properties are kept. They are all unmanaged until the cutover."
     keeps_properties=all
   elif [[ -n $other_nodes ]]; then
-    say "The cluster has other nodes too, ${other_nodes% }: its properties stay. If fencing is on, it needs a device."
+    say "The cluster has other nodes (${other_nodes% }), so its properties are kept. Fencing, if on, needs a device."
     keeps_properties=all
   elif ! made_here; then
     keeps_properties=yes
@@ -179,7 +179,7 @@ make_configuration() {
 step_configure() {
   local before=$WORK_DIR/before.xml pushed=$NEW_CIB
   if [[ $changing == yes ]]; then
-    if [[ $dry_run == yes ]]; then say "+ give the cluster its configuration with these changes"; else push_change; fi
+    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else push_change; fi
     return 0
   fi
   if [[ $dry_run == no ]]; then
@@ -190,7 +190,7 @@ step_configure() {
     mv "$scratch/live.xml" "$before"
     # A rollback.sh that was interrupted has left it so.
     if in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
-      die "The cluster is in maintenance mode, and not by this script. End that first."
+      die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
     fi
     look_at_cluster "$before"
     cibadmin --query >"$NEW_CIB"
@@ -206,5 +206,5 @@ step_configure() {
   run cibadmin --replace --scope configuration --xml-file "$pushed"
   forget holding-still secret.xml
   settle
-  say "Pacemaker knows the addresses now and is in maintenance mode: Keepalived still holds them."
+  say "The configuration is loaded, and the cluster is in maintenance mode. Keepalived still holds the VIPs."
 }

@@ -12,26 +12,26 @@ step_cutover() {
     mask_keepalived
     return 0
   fi
-  stop_at_problems "The cutover does not begin without a rollback."
+  stop_at_problems "The cutover does not start without a rollback script."
   look
   for node in "${nodes[@]}"; do
     if runs_keepalived "$node"; then running+="$node "; fi
   done
   if in_maintenance; then
     find_owners
-    stop_at_problems "The cutover needs each address on one node. Nothing has been changed."
+    stop_at_problems "The cutover needs each VIP on exactly one node. Nothing has been changed."
     # Unless this is the second half of a cutover, something unknown would keep the addresses.
     if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
-      die "$KEEPALIVED_UNIT runs on no node. What has put the addresses up? Nothing has been changed."
+      die "$KEEPALIVED_UNIT does not run on any node. Find out what holds the VIPs. Nothing has been changed."
     elif [[ ! -s $WORK_DIR/backup/SHA256SUMS && ! -e $WORK_DIR/cutover-begun ]]; then
-      die "There is no backup in $WORK_DIR/backup, which rollback.sh needs: --step backup. Nothing has been changed."
+      die "rollback.sh needs a backup in $WORK_DIR/backup. Run --step backup first. Nothing has been changed."
     fi
     take_over "$running"
   elif [[ -n $running ]]; then
-    die "Pacemaker is not in maintenance mode, and Keepalived runs on ${running% }: run the step configure, or" \
+    die "Pacemaker is not in maintenance mode, and Keepalived runs on ${running% }. Run --step configure, or" \
       "rollback.sh."
   else
-    say "Pacemaker manages the addresses already."
+    say "Pacemaker already manages the VIPs."
     run_all "${hooks[when_managed]}"
   fi
   finish_cutover
@@ -39,12 +39,12 @@ step_cutover() {
 
 take_over() { # "NODE-WITH-KEEPALIVED..."
   local group
-  say "The addresses are on $(printf '%s\n' "${owner_of[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
+  say "The VIPs are on $(printf '%s\n' "${owner_of[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
   if [[ -n $1 && $dry_run == no ]]; then
     run_all "${hooks[before_stop]}"
     stop_at_problems "Keepalived has not been touched."
-    check_moves "Keepalived has not been touched. Bring the addresses to their best nodes first (does a check fail?)," \
-      "or accept it: --accept-moves."
+    check_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first (is a check failing?)," \
+      "or allow the moves with --accept-moves."
     note cutover-begun
     share_notes
   fi
@@ -62,8 +62,8 @@ take_over() { # "NODE-WITH-KEEPALIVED..."
     # after some seconds; told to end it would remove what it has made: static addresses, and services of IPVS.
     doing "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
       at_once 2 "${nodes[*]}" node_kill_asleep "$KEEPALIVED_UNIT" "${says[all]:-}" "${keys[@]}" || case $? in
-      2) die "Keepalived still has the addresses. Start the script again." ;;
-      *) die "Keepalived has not ended everywhere, and soon takes the addresses of the others: run rollback.sh." ;;
+      2) die "Keepalived still holds the VIPs. Run the script again." ;;
+      *) die "Keepalived has not stopped on all nodes, and will soon take the other nodes' VIPs. Run rollback.sh." ;;
     esac
   fi
   run_all "${hooks[after_stop]}"
@@ -86,7 +86,7 @@ pin_groups() { # GROUP...
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
   done
   if [[ -z $constraints ]]; then return 0; fi
-  doing "keep $* where they are, with constraints kp-cutover-*" \
+  doing "pin $* to their current nodes with temporary constraints (kp-cutover-*)" \
     cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>$constraints</constraints>"
 }
 
@@ -128,11 +128,11 @@ check_moves() { # WHAT-TO-DO-ELSE
   say "$moves"
   # The simulation says Stop only if the resource starts on no other node.
   if grep -qFf <(printf '* Stop %s (\n' "${resources[@]%%/*}") < <(tr -s ' ' <<<"$moves"); then
-    die "Pacemaker would stop a VIP and start it on no other node, so no option lets this continue. The VIPs are" \
-      "still up. Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
+    die "Pacemaker would stop a VIP and start it on no other node. No option overrides this. The VIPs are still up." \
+      "Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
   fi
-  say "Pacemaker does the above after the cutover, as the scores say (--accept-moves). What it migrates stays up, all" \
-    "else is away for some tenths of a second."
+  say "The scores make Pacemaker take the actions above after the cutover (--accept-moves). A resource that it" \
+    "migrates stays up. Any other resource is down for a few tenths of a second."
   if [[ ${option["accept-moves"]:-} != yes ]]; then die "$*"; fi
 }
 
@@ -162,9 +162,8 @@ finish_cutover() {
   release_placeholders taken
   check_addresses
   check_boot
-  stop_at_problems "The groups stay pinned to their nodes until this is solved."
-  check_moves "The addresses are up and stay where they are. To let them move: --step cutover,check" \
-    "--accept-moves."
+  stop_at_problems "The groups stay pinned to their nodes until this is fixed."
+  check_moves "The VIPs are up and stay where they are. To let them move: --step cutover,check --accept-moves."
   remove_pins
   mask_keepalived
 }

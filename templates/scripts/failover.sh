@@ -58,7 +58,7 @@ node_find_faults() { # "VIP INTERFACE"...
     if ! link=$(ip -o link show dev "$interface" 2>/dev/null); then
       echo "there is no interface $interface for the VIPs"
     elif [[ $link == *' state '@(DOWN|LOWERLAYERDOWN)' '* ]]; then
-      echo "the link of $interface is down, so a VIP cannot be reached there"
+      echo "the link of $interface is down, so a VIP would be unreachable there"
     elif declare -F node_check_primary_vips >/dev/null; then
       node_check_primary_vips "$interface" "${@% *}"
     fi

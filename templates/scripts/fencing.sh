@@ -4,8 +4,8 @@ require_fencing() { # CIB-FILE
   # The properties of a cluster that runs something else are not changed here.
   for name in stonith-enabled fencing-enabled; do
     if plans_fencing && [[ $(CIB_file=$1 cluster_property "$name") == false ]]; then
-      die "Fencing is off in this cluster, and the plan has devices. The cluster has not been changed. Switch it on:" \
-        "pcs property set $name=true"
+      die "The plan has fencing devices, but fencing is off in this cluster. The cluster has not been changed. Enable" \
+        "fencing: pcs property set $name=true"
     fi
   done
 }

@@ -19,12 +19,12 @@ check_followed() {
     promoted=$(on "${member:-$this_node}" crm_resource --locate --resource "$resource" 2>/dev/null |
       sed -nE 's/.* on: ([^ ]+) (Promoted|Master).*/\1/p' | xargs) || true
     if [[ -z $promoted ]]; then
-      problem "$group follows $resource, which the cluster has promoted on no node: pcs status. It must run before."
+      problem "$group follows $resource, which is not promoted on any node. It must be promoted first. See pcs status."
     # Galera is promoted on several.
     elif [[ $changing == no && " $promoted " != *" ${holder:-no node} "* ]]; then
-      problem "$group is on ${holder:-no node}, and $resource is promoted on $promoted. Bring them together first:" \
-        "pcs resource move $resource --promoted $holder" \
-        "(before pcs 0.11: --master, and then pcs resource clear $resource)"
+      problem "$group is on ${holder:-no node}, but $resource is promoted on $promoted. Move them to the same node" \
+        "first: pcs resource move $resource --promoted $holder (before pcs 0.11: --master, and then pcs resource" \
+        "clear $resource)"
     fi
   done
 }
@@ -35,6 +35,6 @@ leave_followed() {
   local group
   for_each_command plan note_followed
   for group in "${!followed[@]}"; do
-    warn "Keepalived moves $group by its priorities, whatever node ${followed[$group]} is promoted on."
+    warn "Keepalived moves $group by its priorities, regardless of where ${followed[$group]} is promoted."
   done
 }

@@ -19,7 +19,7 @@ check_groups_without_vip() {
       printf '%s\n' "${pacemaker["runs $id"]:-no node}"
     done | sort -u)
     if [[ $places == *[[:space:]]* ]]; then
-      bad "$group must run on exactly one node, and its resources run on: ${places//$'\n'/, }"
+      bad "$group must run on exactly one node, but its resources run on: ${places//$'\n'/, }"
     else
       ok "$group runs on $places"
     fi

@@ -6,7 +6,7 @@ node_forbid_restart() { # UNIT
   printf '[Service]\nRestart=no\nRestartForceExitStatus=\nExecStopPost=\n' >"/run/systemd/system/$1.d/zzzz-kp2pcm.conf"
   systemctl daemon-reload
   if [[ $(systemctl show --property=Restart "$1") != Restart=no ]]; then
-    echo "systemd would start $1 again: see systemctl cat $1" >&2
+    echo "systemd would restart $1. See systemctl cat $1" >&2
     return 1
   fi
 }
@@ -61,7 +61,7 @@ node_wait_for_end() { # UNIT
     case $(systemctl show --property=ActiveState "$1") in ActiveState=inactive | ActiveState=failed) return 0 ;; esac
     sleep 0.1
   done
-  echo "$1 does not end" >&2
+  echo "$1 does not stop" >&2
   return 1
 }
 
@@ -83,7 +83,7 @@ at_once() { # TIMES "NODE..." FUNCTION ARGUMENT...
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
-      warn "Not every node of $2 answers, or VRRP has just moved an address."
+      warn "Not all of $2 answer, or VRRP has just moved a VIP."
       status=2
       break
     fi

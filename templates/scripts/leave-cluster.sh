@@ -23,7 +23,7 @@ find_control_node() {
     silent+="$node "
   done
   if [[ -n $silent ]]; then
-    die "Pacemaker runs on $silent and does not answer. Solve that first: it may still move addresses."
+    die "Pacemaker runs on ${silent% } but does not answer. Fix that first, because it may still move VIPs."
   fi
 }
 
@@ -46,10 +46,10 @@ check_left_out() {
   for node in "${nodes[@]}"; do
     if is_reachable "$node"; then continue; fi
     if is_online "$node"; then
-      die "$node cannot be reached, and is a member of the cluster: it may have addresses." \
-        "Repair the connection, or cut its power. Nothing has been changed."
+      die "$node cannot be reached, but is still a member of the cluster and may hold VIPs. Repair the connection, or" \
+        "power the node off. Nothing has been changed."
     elif [[ ,${option[without]:-}, != *",$node,"* ]]; then
-      die "$node cannot be reached. If it is off, or certainly has no address, go back without it: --without $node." \
+      die "$node cannot be reached. If it is powered off, or certainly holds no VIP, roll back with --without $node." \
         "Nothing has been changed."
     fi
     left_out+="$node "
@@ -60,13 +60,13 @@ check_left_out() {
 choose_cluster_action() {
   if [[ -n ${option["destroy-cluster"]:-} ]]; then
     if [[ -n $left_out ]]; then
-      die "The cluster cannot be destroyed without ${left_out% }, which would continue with it."
+      die "The cluster cannot be destroyed without ${left_out% }, which would keep running it."
     elif [[ -n $others ]]; then
-      die "The cluster runs other resources, $others: it is not destroyed here."
+      die "This script does not destroy a cluster that runs other resources: ${others% }"
     elif made_here; then
       cluster_choice=destroy
     elif [[ " ${!says[*]} " == *' cluster '* ]]; then
-      die "migrate.sh has not made this cluster: it is not destroyed here."
+      die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$others && (-z $left_out || -z $control_node) ]] && made_here; then
     # With a node left out it continues, so that the node learns of the end when it joins.
@@ -77,7 +77,7 @@ choose_cluster_action() {
 # As if each group ran where its score is best.
 assume_holders() {
   local resource node
-  say "(as if the nodes were in a cluster that migrate.sh made)"
+  say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
     assume_node "$node" offline
     if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
@@ -100,9 +100,9 @@ name_additions() {
   if [[ -z $added ]]; then
     return 0
   elif [[ $cluster_choice == stop ]]; then
-    warn "This is not from the plan, and stays in the stopped cluster with it: $added"
+    warn "These elements were added to the plan by hand, and stay in the stopped cluster: $added"
   else
-    warn "This is not from the plan, and is removed from the cluster with it: $added"
+    warn "These elements were added to the plan by hand, and are removed together with it: $added"
   fi
 }
 
@@ -137,8 +137,8 @@ set_maintenance() {
   for node in "${reachable_nodes[@]}"; do
     if is_online "$node" || [[ -z $ours || " ${says["$node resource"]:-} " != *" ${ours%% *} "* ]]; then continue; fi
     run on "$node" node_hold_still "$control_node" ||
-      problem "What the cluster has stored on $node could not be changed: run this script again before it starts" \
-        "there, which it does not do at boot any more."
+      problem "The stored cluster configuration on $node could not be changed. The cluster no longer starts at boot" \
+        "there. Run this script again before you start the cluster on that node."
   done
   run on_each "${reachable_nodes[*]}" node_forget_agent_states '*'
   run on_each "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
@@ -149,7 +149,7 @@ set_maintenance() {
 # start (tried on three nodes).
 node_hold_still() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
-    echo "$this_node and $1 have lost contact, and each has a cluster of its own: that of $this_node stops."
+    echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
     crm_attribute --type crm_config --name maintenance-mode --update true
     crm_resource --wait --timeout=30 || true
     systemctl stop pacemaker.service corosync.service
@@ -170,7 +170,7 @@ leave_cluster() {
         run on "$control_node" crm_attribute --type crm_config --name maintenance-mode --update false
       fi
       forget plan pushed removing-plan holding-still
-      say "The cluster continues without the addresses; its properties are as they were set."
+      say "The cluster keeps running without the VIPs. Its properties stay as they were set."
       ;;
     stop)
       # It fails when a node cannot be reached; the others must stop anyway.
@@ -182,12 +182,12 @@ leave_cluster() {
       run on_each "${reachable_nodes[*]}" pcs cluster disable
       # Where a part of the plan is gone, migrate.sh has to know whose maintenance mode it is.
       if [[ -n $ours && ! -e $WORK_DIR/removing-plan ]]; then forget holding-still; fi
-      say "The cluster is stopped${ours:+, in maintenance mode}: migrate.sh can continue from here."
+      say "The cluster is stopped${ours:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;
     destroy)
       run on_each "${reachable_nodes[*]}" pcs cluster destroy
       forget made-cluster making-cluster plan pushed removing-plan holding-still
-      say "The cluster is gone."
+      say "The cluster has been destroyed."
       ;;
   esac
   # In maintenance mode the process that runs the checks is not stopped. It ends without its folder.
@@ -201,23 +201,23 @@ report_cluster() {
   run on_each "${reachable_nodes[*]}" node_end_earlier_notes "$WORK_DIR"
   for node in $left_out; do
     if [[ -n $control_node ]]; then
-      warn "$node was left out. The cluster continues on the others, so that $node learns, when it joins, that the" \
-        "addresses are not the cluster's any more. Do not let it start alone, without its network."
+      warn "$node was left out. The cluster keeps running on the other nodes, so that $node gets the configuration" \
+        "without the VIPs when it joins. Do not start $node while it is cut off from the network."
     else
-      warn "$node was left out, and would take the addresses when its cluster starts. Before it is on the network:" \
-        "systemctl disable --now pacemaker corosync"
+      warn "$node was left out, and would take the VIPs when its cluster starts. Before you connect it to the" \
+        "network, run there: systemctl disable --now pacemaker corosync"
     fi
-    warn "When $node is back start this script again: it sets Keepalived up there as it was."
+    warn "When $node is back, run this script again to restore Keepalived there."
   done
   if [[ $cluster_choice == keep ]]; then
     # They stay: what else the cluster runs may be on them by now, and its quorum depends on them.
     for node in $(sort -u "$WORK_DIR/added-nodes" 2>/dev/null | xargs); do
-      say "migrate.sh has added $node to the cluster, and it stays in it." \
-        "To take it out, on another node: pcs cluster node remove $node"
+      say "migrate.sh added $node to the cluster, and it stays a member. To remove it, run on another node: pcs" \
+        "cluster node remove $node"
     done
   fi
   if [[ $cluster_choice == keep && -n $ours && -z $control_node ]]; then
-    die "The cluster does not run and still has the plan, in maintenance mode." \
-      "Start it (pcs cluster start --all), then this script again, which takes the plan out."
+    die "The cluster is not running and still has the plan, in maintenance mode. To remove the plan, start the" \
+      "cluster (pcs cluster start --all) and run this script again."
   fi
 }

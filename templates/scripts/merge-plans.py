@@ -96,9 +96,9 @@ def merge(old, new, live):
         if found is None and former is None and home in now:
             now[key] = home, tree.SubElement(now[home][1], element.tag, element.attrib)
         elif found is None and former is not None and former.attrib != element.attrib:
-            say(element, "changes, but somebody has removed it from the cluster: it stays away")
+            say(element, "changes in the plan, but was removed from the cluster by hand. It is not restored.")
         elif found is not None and former is None and found.attrib != element.attrib:
-            say(element, "is in the cluster already, and not as the plan has it: it stays so")
+            say(element, "already exists in the cluster and differs from the plan. It is left as it is.")
         elif found is not None and former is not None:
             if home != former_home and home in now:
                 now[place][1].remove(found)
@@ -108,7 +108,7 @@ def merge(old, new, live):
     planned = {address for address in homes(new) if not address.startswith("fe80")}
     for key, (place, found) in list(now.items()):
         if key not in wanted and key not in was and held(found) and held(found) <= planned:
-            say(found, "goes, since the plan has its address now")
+            say(found, "is removed, because its VIP is now part of the plan.")
             now[place][1].remove(found)
             del now[key]
     for key, (home, element) in reversed(list(was.items())):
@@ -117,10 +117,10 @@ def merge(old, new, live):
         place, found = now[key]
         if found.tag == "group" and found.find("primitive") is not None:
             added = " ".join(one.get("id") for one in found.iter("primitive"))
-            say(found, "goes, but not what somebody has added to it: " + added)
+            say(found, "leaves the plan, but is kept for the resources that were added to it by hand: " + added)
             continue
         if found.attrib != element.attrib:
-            say(element, "goes, and somebody had changed it in the cluster")
+            say(element, "is removed, although it was changed by hand.")
         now[place][1].remove(found)
         del now[key]
 
@@ -135,7 +135,7 @@ def change(old, new, running):
         if wanted == now or was == wanted and not is_secret:
             continue
         if now != was and not is_secret:
-            say(new, "changes, and somebody had changed it in the cluster")
+            say(new, "was changed by hand, and the plan overwrites that change.")
         if wanted is None:
             running.attrib.pop(name, None)
         else:
@@ -151,7 +151,7 @@ def tidy(parent, known, planned):
         is_empty = before and not len(one) and one.tag != "acl_role"
         if is_empty or not known.issuperset(names):
             if one.tag.startswith("rsc_") and one.get("id") not in planned and not one.get("id").startswith("kp-"):
-                say(one, "goes, and is not from a plan: what it names is gone")
+                say(one, "was added by hand, and is removed because the resource that it refers to is gone.")
             parent.remove(one)
 
 
@@ -187,7 +187,7 @@ def main(live, first, following, *plans):
         rename(one, names)
     taken = groups(configuration) & groups(new) - groups(old)
     if taken:
-        sys.exit("A group in the cluster that is not from a plan has the name of an instance: " + " ".join(taken))
+        sys.exit("A group that was created by hand has the name of a VRRP instance: " + " ".join(taken))
     former, planned = members(configuration), homes(old)
     merge(old, new, configuration)
     tidy(configuration, {None, *(one.get("id") for one in configuration.iter() if not one.tag.endswith("_ref"))},

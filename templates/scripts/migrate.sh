@@ -10,17 +10,17 @@ usage() {
   cat <<'END'
 usage: bash migrate.sh [OPTION]...
 
-  --step NAME[,NAME...]   only these of: preflight, backup, prepare, cluster, configure, cutover, check
-  --dry-run               show the commands, run none; nodes that answer are asked how they are
-  --yes                   take yes for an answer to every question but the password's
-  --install               let the step prepare install the packages of the cluster
-  --password-file FILE    hacluster's password, for the step cluster; without it the script asks
-  --cutover METHOD        has no effect: there is one method, which loses no packet
-  --accept-moves          let Pacemaker move addresses after the cutover, as the scores say
-  --accept-new-mac        continue although addresses leave the interface that Keepalived has made for them
-  --rollback FILE         use this rollback script of the same plan, and write none beside this script
-  --no-rollback           write no rollback.sh beside this script, and begin the cutover even without one
-  --help                  show this
+  --step NAME[,NAME...]   run only these steps: preflight, backup, prepare, cluster, configure, cutover, check
+  --dry-run               print the commands without running them; the state of reachable nodes is still read
+  --yes                   do not ask for confirmation (the script may still ask for the password)
+  --install               install the cluster packages in the prepare step
+  --password-file FILE    read the password of the user hacluster from FILE instead of asking for it
+  --cutover METHOD        ignored; accepted for compatibility with earlier releases
+  --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
+  --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
+  --rollback FILE         use this rollback script of the same plan instead of writing rollback.sh
+  --no-rollback           do not write rollback.sh beside this script, and allow the cutover without one
+  --help                  show this help
 END
 }
 
@@ -32,16 +32,16 @@ wanted() { # STEP
 ask_first() {
   local question='Nothing has been changed yet.'
   if [[ $dry_run == no && ${#reachable_nodes[@]} != "${#nodes[@]}" ]]; then
-    die "Nothing can be done without the nodes named above."
+    die "The migration needs all nodes, and those named above cannot be reached."
   fi
   if [[ -z ${cluster[state]} ]]; then find_cluster; fi
   if [[ $changing == yes ]] && { wanted cluster || wanted configure; }; then
     if wanted prepare; then has_unconfirmed_agents=yes; fi
     show_change
-    question+=" The cluster runs on while it is changed."
+    question+=" The cluster will keep running during the change."
   elif wanted cutover; then
-    question+=" Keepalived is stopped on all nodes, and Pacemaker takes the addresses over."
-    question+=" This takes about $((20 + ${#resources[@]} / 5)) seconds, and asks nothing more."
+    question+=" Keepalived will be stopped on all nodes, and Pacemaker will take over the VIPs."
+    question+=" This takes about $((20 + ${#resources[@]} / 5)) seconds. There are no further questions."
   fi
   if wanted cluster; then
     tell_name_and_token
@@ -57,10 +57,10 @@ tell_name_and_token() {
   local name token
   if [[ ${cluster[state]} != @(there|partial) ]]; then return 0; fi
   read -r name token _ <<<"${says["${cluster[inside]%% *} marks"]}"
-  if [[ $name != "$CLUSTER_NAME" ]]; then say "The cluster keeps its name, $name. Only a new one is named $CLUSTER_NAME."; fi
+  if [[ $name != "$CLUSTER_NAME" ]]; then say "The cluster keeps its name, $name, instead of $CLUSTER_NAME."; fi
   if [[ $token != "$TOKEN" && $token != - ]] && made_here; then
-    warn "Corosync's token changes from $token ms to $TOKEN ms, and with it the failover time. To keep the token, stop" \
-      "here and translate again with this in kp2pcm.yaml: cluster: { token: ${token}ms }"
+    warn "Corosync's token changes from $token ms to $TOKEN ms, which changes the failover time. To keep the token," \
+      "stop here and translate again with this in kp2pcm.yaml: cluster: { token: ${token}ms }"
   fi
 }
 
@@ -97,8 +97,8 @@ assume_state() {
     # A cluster that runs can be compared without the others.
     if ((${#reachable_nodes[@]} == ${#nodes[@]})) || ask_cluster "$this_node" 2>/dev/null; then return 0; fi
   fi
-  say "Not every node can be reached from here. This is assumed: there is no cluster yet, Keepalived runs on all," \
-    "and each group is on its best node."
+  say "Not every node can be reached from here. This dry run assumes that there is no cluster yet, that Keepalived" \
+    "runs on all nodes, and that each group is on its preferred node."
   assume_reachable
   assume_no_cluster
   for group in "${moving_groups[@]}"; do set_owner "$group" "$(best_of "$group")"; done
@@ -135,13 +135,13 @@ main() {
   read_places
   for step in $all_steps; do
     if ! wanted "$step"; then continue; fi
-    advice="Stopped in the step $step. Nothing has been changed."
+    advice="Stopped in the $step step. Nothing has been changed."
     if [[ $step != @(preflight|backup) ]]; then
-      advice="Stopped in the step $step. Start the script again when the cause is gone: it continues from here. Or go"
-      advice+=" back: $way_back"
+      advice="Stopped in the $step step. Fix the cause and run the script again. It continues from here."
+      advice+=" Or roll back: $way_back"
     fi
     if [[ "$changing $step" == 'no cutover' ]]; then
-      advice+=" If Keepalived was stopped above, there is no failover until then."
+      advice+=" If Keepalived was stopped above, failover is not possible until then."
     fi
     # The agents of the plan, which its configuration needs, change nothing by themselves.
     if [[ $step != preflight && $asked == no && "$changing $step" != yes\ @(backup|prepare) ]]; then
@@ -153,7 +153,7 @@ main() {
         # An interrupted run has to find the notes here, and scripts, which 0.1.0 has not left.
         if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then share_notes; else note_plan; fi
         on_each "${nodes[*]}" node_end_earlier_notes "$WORK_DIR" \
-          "Leave the backup there: the cluster has another plan. Run $way_back"
+          "Do not move this backup. The cluster has another plan. Run $way_back"
       else
         say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node"
       fi
@@ -171,7 +171,7 @@ step_prepare() {
     run on_each "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
     lacks=$(on_each "${reachable_nodes[*]}" node_lacks "${requirements[@]}" | sed 's/ / still lacks /')
     if [[ -n $lacks && $dry_run == no ]]; then
-      die "The packages are installed, and ${lacks//$'\n'/, }. Install it manually, and start the script again."
+      die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
     fi
     for node in ${password:+"${nodes[@]}"}; do
       printf 'hacluster:%s\n' "$password" | on_with_input /dev/stdin "$node" node_set_password
@@ -212,13 +212,13 @@ step_check() {
     say "+ check the VIPs and the cluster"
   elif [[ $changing == no ]]; then
     run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
-    stop_at_problems "Pacemaker has the addresses."
+    stop_at_problems "Pacemaker holds the VIPs."
     if [[ -e $WORK_DIR/scripts/check.sh ]]; then say "To check again, on any node: bash $WORK_DIR/scripts/check.sh"; fi
   else
     run_all "${hooks[place_checks]}"
-    stop_at_problems "The cluster has the new plan, and not all of it is in place."
+    stop_at_problems "The cluster has the new plan, but not all of it is running."
     run_all "check_watched ${hooks[more_checks]}"
-    if ((problems > 0)); then warn "What is not OK above is not part of the change, which is in place."; fi
+    if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
     # They are the same where an interrupted change has been undone.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then

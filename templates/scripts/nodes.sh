@@ -81,7 +81,7 @@ on_each() { # "NODE NODE..." COMMAND...
 
 # What they say, by node, in `said`.
 ask_each() { # "NODE NODE..." COMMAND...
-  if ! said=$(on_each "$@" | sort -sk 1,1); then die "Not every node of $1 has answered: see above."; fi
+  if ! said=$(on_each "$@" | sort -sk 1,1); then die "Not all of these nodes answered: $1. See above."; fi
 }
 
 # Answers `NODE problem|warn|say TEXT`.

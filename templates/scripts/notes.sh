@@ -5,7 +5,7 @@ notes=(serial plan scripts scripts-before backup places left-out added-nodes mad
 note() { # NAME [TEXT], which is written whole or not at all
   if [[ $dry_run == yes ]]; then return 0; fi
   { printf '%s\n' "${2:-}" >"$WORK_DIR/new" && mv "$WORK_DIR/new" "$WORK_DIR/$1"; } 2>/dev/null ||
-    warn "$WORK_DIR/$1 cannot be written: is the disk full?"
+    warn "$WORK_DIR/$1 cannot be written. Is the disk full?"
 }
 
 forget() { # NAME...
@@ -23,7 +23,7 @@ share_notes() {
     if [[ $node == "$this_node" ]]; then continue; fi
     node_give_notes "$WORK_DIR" "${notes[@]}" |
       on_with_input /dev/stdin "$node" node_take_notes "$WORK_DIR" "${notes[@]}" ||
-      warn "$node has no copy of $WORK_DIR."
+      warn "$WORK_DIR could not be copied to $node."
   done
 }
 
@@ -59,8 +59,8 @@ describe_other_plan() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
   if ! on "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi
-  echo "The cluster has the plan ${newest[plan]}, and this script is of $PLAN_ID. Nothing has been changed." \
-    "Run on ${newest[node]}: $command"
+  echo "The cluster runs the plan ${newest[plan]}, but this script belongs to the plan $PLAN_ID. Nothing has been" \
+    "changed. Run on ${newest[node]}: $command"
 }
 
 take_notes() {

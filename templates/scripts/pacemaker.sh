@@ -30,7 +30,7 @@ in_maintenance() {
 declare -A pacemaker=()
 
 read_cluster() { # NODE
-  ask_cluster "$1" || die "Pacemaker on $1 does not say how the cluster is."
+  ask_cluster "$1" || die "Pacemaker on $1 does not report the status of the cluster."
 }
 
 ask_cluster() { # NODE

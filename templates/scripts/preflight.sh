@@ -10,36 +10,38 @@ node_preflight() { # VARIABLES
     echo "say pcs $version, $(crm_resource --version 2>/dev/null | grep -o '^Pacemaker [0-9.]*')," \
       "Corosync $(corosync -v 2>/dev/null | sed -n "s/.*version '\([0-9.]*\).*/\1/p")"
     printf '%s\n' "$oldest_pcs" "$version" | sort -VC ||
-      echo "problem pcs $version is too old; $oldest_pcs is the first that works."
-    if [[ $version != "$PCS"* ]]; then echo "problem pcs $version takes other commands, these are written for $PCS"; fi
+      echo "problem pcs $version is too old. The plan needs $oldest_pcs or later."
+    if [[ $version != "$PCS"* ]]; then
+      echo "problem pcs $version has another syntax than $PCS, which this script uses"
+    fi
   elif [[ $lacking == say* ]] && ! command -v apt-get >/dev/null && ! dnf -q list pcs >/dev/null; then
     text=$(dnf -q repolist --disabled | grep -ioE '^(ha|(rhel-.*-)?highavailability(-rpms)?) ' || true)
-    echo "problem no enabled repository has pcs: dnf config-manager --set-enabled ${text:-NAME, of HighAvailability}"
+    echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
   fi
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
-    echo "warn firewalld runs there, and no zone of it has the service high-availability:" \
-      "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
+    echo "warn firewalld is running, and no zone allows the service high-availability. Run: firewall-cmd" \
+      "--add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
   # After a boot the zone trusted is active if it is the default, or has interfaces or sources.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
-    echo "warn firewalld lets the cluster through until the next boot only: then each node would have the addresses." \
+    echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
   # 2.3.0~ stands before 2.3.0, and behind all 2.2.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
-    echo "warn Keepalived $version reads some lines differently from ${READ_AS[0]}, for which the plan is made." \
-      "Translate again with --keepalived $version, and see whether the plan differs."
+    echo "warn Keepalived $version reads some lines differently from ${READ_AS[0]}, for which the plan was made." \
+      "Translate again with --keepalived $version, and check whether the plan differs."
   fi
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
-    echo "problem systemd knows no $KEEPALIVED_UNIT."
+    echo "problem the unit $KEEPALIVED_UNIT does not exist."
   node_describe_unit "$KEEPALIVED_UNIT"
   for name in "${nodes[@]}"; do
     case $(getent hosts "$name" || true) in
-      '') echo "$naming the name $name is not known there." ;;
-      127.* | ::1*) echo "$naming $name is 127.0.0.1 or the like there, where Corosync would listen. See /etc/hosts." ;;
+      '') echo "$naming the name $name does not resolve on this node." ;;
+      127.* | ::1*) echo "$naming $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
     esac
   done
   for name in $links; do
@@ -99,7 +101,7 @@ node_find_other_owner() { # UNIT " NODE... ", the nodes with a corosync.conf tha
       echo "$found in ${BASH_REMATCH[2]}. If that is the Keepalived to migrate, set" \
         "KEEPALIVED_UNIT=${BASH_REMATCH[2]} at the top of each script. Otherwise it would keep its VIPs: stop it."
     else
-      echo "$found and would keep the VIPs. It was not started by a unit of its own: stop it, and start $1."
+      echo "$found and would keep the VIPs. It has no systemd unit of its own. Stop it, and start $1."
     fi
     return 0
   done
@@ -107,18 +109,20 @@ node_find_other_owner() { # UNIT " NODE... ", the nodes with a corosync.conf tha
 
 check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
-  local lacking='problem & is missing. Install it (RHEL: HighAvailability has it), or start this script with --install.'
-  if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing: the step prepare installs packages.'; fi
+  local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
+  if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
   # Where Corosync is given addresses, only this machine needs the names.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
-  if [[ -z $this_node ]]; then problem "This machine is none of ${nodes[*]}: start the script on one of them."; fi
+  if [[ -z $this_node ]]; then
+    problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
+  fi
   for node in "${nodes[@]}"; do
     if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(address_of_node "$node")}"; fi
     if ! getent hosts "$node" >/dev/null; then
       problem "The name $node does not resolve here. Add it to /etc/hosts${ASSUMED[0]:+, or give the right one with --peer}."
     elif ! is_reachable "$node"; then
-      problem "Root on this machine must reach root on $node without a question: ssh-keygen, then ssh-copy-id" \
-        "root@$node. A user with sudo will do (User in ~/.ssh/config), or another way (KP_SSH)."
+      problem "This script needs ssh to $node without a prompt. Run ssh-keygen, then ssh-copy-id root@$node. You can" \
+        "also use an account with passwordless sudo (User in ~/.ssh/config), or another command (KP_SSH)."
     fi
   done
   ask_each "${reachable_nodes[*]}" node_preflight \
@@ -127,7 +131,7 @@ check_nodes() {
   # Without the revisions of packages: so does pcs compare them.
   versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$said" | sort -u)
   if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
-    problem "pcs makes no cluster of nodes with different versions (${versions//$'\n'/ and }): upgrade them before."
+    problem "pcs needs the same versions on all nodes, but found ${versions//$'\n'/ and }. Upgrade the nodes first."
   fi
 }
 
@@ -154,7 +158,7 @@ find_owners() {
     elif [[ -n $fault ]]; then
       problem "$group: $fault."
     elif [[ ${owner_of[$group]:-$node} != "$node" ]]; then
-      problem "$group is on different nodes: ${plan["address $resource"]} on $node, others on ${owner_of[$group]}."
+      problem "$group is split: ${plan["address $resource"]} is on $node, and other VIPs are on ${owner_of[$group]}."
     fi
     owner_of[$group]=${owner_of[$group]:-$node}
   done
@@ -163,7 +167,7 @@ find_owners() {
 step_preflight() {
   local resource group node text
   if [[ ${#reachable_nodes[@]} == 0 && $dry_run == yes ]]; then
-    say "+ ask ${nodes[*]} for versions, names, packages, scripts, services, clusters and addresses"
+    say "+ check the versions, names, packages, scripts, services, clusters and VIPs of ${nodes[*]}"
     return 0
   fi
   find_cluster
@@ -181,20 +185,20 @@ step_preflight() {
   for node in "${nodes[@]}"; do
     text=${says["$node starter"]:-}
     if [[ -n $text ]]; then
-      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Take it out there: systemctl edit --full $text"
+      problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Remove that: systemctl edit --full $text"
     fi
   done
   if [[ $changing == yes ]]; then
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
-        problem "Pacemaker has the addresses, and Keepalived runs on $node: systemctl disable --now $KEEPALIVED_UNIT"
+        problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
       # On a node that joins the step cluster disables it.
       elif [[ ${says["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
     stop_at_problems "Nothing has been changed."
-    say "Pacemaker has the addresses by an earlier plan: only what this one changes is given to it."
+    say "Pacemaker already holds the VIPs under an earlier plan. Only the differences will be applied."
     return 0
   fi
   find_owners
@@ -202,14 +206,14 @@ step_preflight() {
   for resource in "${!placeholders[@]}"; do
     # The scripts would remove it. Real servers behind an LVS director have their address there.
     if [[ ! -e $WORK_DIR/pushed ]]; then
-      problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, which the cutover uses itself."
+      problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
     fi
   done
   for node in "${nodes[@]}"; do
     if [[ " ${owner_of[*]} " == *" $node "* && ! -e $WORK_DIR/cutover-begun ]] && ! runs_keepalived "$node"; then
-      problem "$node holds addresses, and $KEEPALIVED_UNIT does not run there: what has put them up?"
+      problem "$node holds VIPs, but $KEEPALIVED_UNIT does not run there. Find out what has added them."
     fi
   done
   stop_at_problems "Nothing has been changed."
-  for group in "${moving_groups[@]}"; do say "$group: ${owner_of[$group]:-no node} holds its addresses."; done
+  for group in "${moving_groups[@]}"; do say "$group: ${owner_of[$group]:-no node} holds its VIPs."; done
 }

@@ -25,15 +25,15 @@ hide_notify_scripts() {
   done
   # Active nodes start Keepalived together and elect a MASTER at once. A VIP that moves needs its scripts.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
-    warn "$displaced is not on its preferred node. Keepalived runs its notify scripts as at each start, so the services" \
-      "that they control are down for some seconds."
+    warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
+      "the services that they control are down for a few seconds."
     return 0
   fi
   for node in "${active[@]}"; do
     if runs_keepalived "$node"; then continue; fi
     held_before[$node]=$(list_held_vips "$node")
     run on "$node" node_hide_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
-      warn "Keepalived runs its notify scripts on $node as at each start, so their services are down for some seconds."
+      warn "Keepalived runs its notify scripts when it starts on $node, so their services are down for a few seconds."
   done
 }
 

@@ -26,7 +26,7 @@ node_forget_resources() { # RESOURCE...
     sleep 0.2
   done
   if grep ^remembered <<<"$left"; then
-    echo "Pacemaker still remembers resources that are gone: it stays in maintenance mode. See crm_mon -1r." >&2
+    echo "Pacemaker still lists deleted resources as running, so it stays in maintenance mode. See crm_mon -1r." >&2
     return 1
   fi
 }
@@ -77,7 +77,7 @@ node_forget_agent_states() { # RESOURCE-OR-PATTERN...
 }
 
 remove_unused_agents() { # [PROFILE]
-  doing "remove the agents of kp2pcm that no resource uses" \
+  doing "remove the kp2pcm agents that no resource uses" \
     on_each "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 

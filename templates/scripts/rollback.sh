@@ -6,14 +6,14 @@ usage() {
   cat <<'END'
 usage: bash rollback.sh [OPTION]...
 
-  --keep-cluster      keep the cluster, without the addresses
-  --destroy-cluster   destroy the cluster, if migrate.sh made it
-  --without NODE      go back although this node cannot be reached; can be repeated
-  --dry-run           show the commands, run none, on no machine
-  --yes               ask nothing
-  --help              show this
+  --keep-cluster      keep the cluster running, without the VIPs
+  --destroy-cluster   destroy the cluster, if migrate.sh created it
+  --without NODE      roll back although NODE cannot be reached; can be repeated
+  --dry-run           print the commands without running them or contacting a node
+  --yes               do not ask for confirmation
+  --help              show this help
 
-Without the first two, a cluster that migrate.sh made is stopped and stays off at boot, unless a node is left out.
+By default, a cluster that migrate.sh created is stopped and disabled at boot, unless a node is left out.
 END
 }
 
@@ -25,7 +25,7 @@ check_notes() {
   if [[ -n $message ]]; then die "$message"; fi
   take_notes
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
-    warn "There is no backup in $WORK_DIR: Keepalived is assumed to have been enabled and running on ${nodes[*]}."
+    warn "There is no backup in $WORK_DIR. Assuming that Keepalived was enabled and running on ${nodes[*]}."
   elif ! (cd "$WORK_DIR/backup" && sha256sum --check --quiet SHA256SUMS); then
     die "The backup in $WORK_DIR/backup has been changed. Move it away to continue without it."
   fi
@@ -54,8 +54,8 @@ check_keepalived() {
     fi
   done
   if [[ -n $unnamed ]]; then
-    warn "Keepalived's files do not name $unnamed. If it does not take them, no node has them after the rollback:" \
-      "put the configuration there first from which this script was written."
+    warn "Keepalived's configuration does not mention ${unnamed% }. A VIP that Keepalived does not take is down after" \
+      "the rollback. First install the configuration from which this script was generated."
   fi
 }
 
@@ -65,11 +65,11 @@ node_check_keepalived() { # UNIT BACKUP ADDRESS...
   state=$(systemctl show --property=LoadState "$1")
   # Of one that is masked systemd does not know whether it is there.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
-    echo "problem systemd knows no $1, which is to have the addresses. Is the package installed?"
+    echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
   fi
   node_test_keepalived | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
-    s/^/warn Keepalived says of its configuration: /
+    s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
   # Also those that it had when it was stopped.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
@@ -97,7 +97,7 @@ start_on_holders() {
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
         else
-          warn "${plan["address $resource"]} is $place on $node, where no plan has put it: it stays."
+          warn "${plan["address $resource"]} on $node ($place) was not added by any plan, and is left in place."
         fi
       done
     done
@@ -107,7 +107,7 @@ start_on_holders() {
   if [[ -z $started ]]; then return 0; fi
   if ! doing "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
     at_once 1 "$started" node_start_at_go "$KEEPALIVED_UNIT"; then
-    warn "Keepalived has not started everywhere. The placeholders on lo answer until another node has the addresses."
+    warn "Keepalived has not started on all nodes. The placeholders on lo serve the VIPs until a node takes them."
   fi
 }
 
@@ -140,7 +140,7 @@ give_back() {
   run on_each "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_on_holders
   wait_for_return "${up[@]}" ||
-    warn "Keepalived runs, but has not taken $missing: is it in FAULT? It is started on the other nodes now."
+    warn "Keepalived runs, but has not taken ${missing% }. Is it in FAULT? Starting it on the other nodes now."
   run_all "${hooks[holders_started]}"
   for node in "${reachable_nodes[@]}"; do
     if was "$node" ActiveState=active; then run on "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
@@ -149,8 +149,8 @@ give_back() {
   if wait_for_return "${up[@]}"; then return 0; fi
   for resource in "${named[@]}"; do
     if [[ " $missing" != *" ${plan["address $resource"]} "* ]]; then continue; fi
-    die "No Keepalived has taken $missing: are all in FAULT? The placeholders on lo still answer." \
-      "See journalctl -u $KEEPALIVED_UNIT, then start this script again."
+    die "No Keepalived has taken ${missing% }. Are all nodes in FAULT? The placeholders on lo still serve the VIPs." \
+      "See journalctl -u $KEEPALIVED_UNIT, then run this script again."
   done
 }
 
@@ -163,12 +163,12 @@ look_at_end() {
   for resource in "${resources[@]}"; do
     place=${holders[$resource]:-}${placeholders[$resource]:+ and lo of ${placeholders[$resource]}}
     reason=$(failing_everywhere "$resource")
-    if ! is_named_by_keepalived "$resource"; then reason=", and Keepalived's files do not name it"; fi
+    if ! is_named_by_keepalived "$resource"; then reason=", and Keepalived's configuration does not mention it"; fi
     if [[ -n $place && $place != *' '* ]]; then
       say "${plan["address $resource"]} is on $place"
     elif [[ -z $place && -n $reason ]]; then
       absent+="${plan["address $resource"]} "
-      say "${plan["address $resource"]} is on no node$reason."
+      say "${plan["address $resource"]} is down$reason."
     else
       problem "${plan["address $resource"]} is on ${place:-no node}."
     fi
@@ -182,10 +182,10 @@ look_at_end() {
       problem "Pacemaker would start at the next boot of $node: systemctl disable pacemaker corosync"
     fi
   done
-  stop_at_problems "Keepalived needs a look: journalctl -u $KEEPALIVED_UNIT"
+  stop_at_problems "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
   forget places all-places
   report_cluster
-  say "Keepalived holds the addresses${absent:+, except ${absent% }}."
+  say "Keepalived holds the VIPs${absent:+, except ${absent% }}."
 }
 
 main() {
@@ -212,8 +212,8 @@ main() {
     choose_cluster_action
     name_additions
     check_keepalived
-    confirm "Keepalived takes the addresses back; the choice for the cluster is: $cluster_choice."
-    trap 'if (($? != 0)); then warn "Start rollback.sh again when the cause is gone: it continues from here."; fi' EXIT
+    confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
+    trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
   set_maintenance
   # Only now nothing moves them any more.

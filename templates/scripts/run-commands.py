@@ -26,4 +26,4 @@ while queued:
             os.execvp(command[0], command)
         sys.exit(run_pcs(command[1:]))
     if os.waitpid(child, 0)[1] != 0:
-        sys.exit("This has failed: " + " ".join(command))
+        sys.exit("This command failed: " + " ".join(command))

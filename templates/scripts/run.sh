@@ -29,7 +29,7 @@ parse_options() {
     line=$(print_usage | grep -E -- "^  --$name( |\$)" || true)
     if [[ $1 == --help ]]; then
       print_usage
-      printf '\nIn the environment: KP_WORK_DIR, KP_LOCK_FILE, KP_SSH.\n'
+      printf '\nEnvironment: KP_WORK_DIR (logs and state files), KP_LOCK_FILE, KP_SSH (command that reaches a node).\n'
       exit 0
     elif [[ $1 != --* || -z $line ]] || [[ $line =~ ^\ \ --[a-z-]+\ [A-Z] && $# -lt 2 ]]; then
       print_usage >&2
@@ -53,7 +53,7 @@ check_words() { # OPTION "WORD..."
   option[$1]=${words// /,}
   for word in ${words//,/ }; do
     if [[ " $2 " != *" $word "* ]]; then
-      echo "--$1 takes only these: $2" >&2
+      echo "--$1 accepts only these values: $2" >&2
       exit 2
     fi
   done
@@ -74,7 +74,7 @@ die() {
   exit 1
 }
 
-if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This needs bash 4.4; it is $BASH_VERSION."; fi
+if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then die "This script needs bash 4.4, not $BASH_VERSION."; fi
 
 count_problem() { problems=$((problems + 1)); }
 
@@ -86,7 +86,7 @@ problem() {
 stop_at_problems() { # WHAT-HAS-BEEN-DONE
   if ((problems == 0)); then return 0; fi
   if [[ $dry_run == no ]]; then die "$problems problem(s). $1"; fi
-  warn "A real run stops here: $problems problem(s)."
+  warn "A real run would stop here: $problems problem(s)."
   problems=0
 }
 
@@ -128,32 +128,32 @@ run_all() { # "FUNCTION..."
 confirm() { # QUESTION
   local answer
   if [[ ${option[yes]:-$dry_run} == yes ]]; then return 0; fi
-  if [[ ! -t 0 ]]; then die "$1 There is no terminal to answer on: add --yes."; fi
+  if [[ ! -t 0 ]]; then die "$1 There is no terminal to read the answer from. Add --yes."; fi
   read -r -p "$1 Type yes to continue: " answer
   if [[ $answer != yes ]]; then die "Not confirmed."; fi
 }
 
 open_work_directory() { # SCRIPT
   if [[ $dry_run == yes ]]; then return 0; fi
-  if ((EUID != 0)); then die "Start it as root."; fi
+  if ((EUID != 0)); then die "Run this script as root."; fi
   # Copies of the configuration have passwords in them.
   umask 077
-  { mkdir -p "$WORK_DIR" && chmod 700 "$WORK_DIR"; } || warn "Nothing can be noted in $WORK_DIR."
+  { mkdir -p "$WORK_DIR" && chmod 700 "$WORK_DIR"; } || warn "The directory $WORK_DIR is not writable."
   exec 9>>"$LOCK_FILE"
   # A command of a run that was killed may still be on its way.
-  if ! flock -w 90 9; then die "Another script of kp2pcm is running here: it holds $LOCK_FILE."; fi
+  if ! flock -w 90 9; then die "Another kp2pcm script is running on this node. It holds $LOCK_FILE."; fi
   # A node may be this one by another name.
   lock_token="$(uname -n) $$ $RANDOM$RANDOM"
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log
-  say "$1.sh of plan $PLAN_ID, log in $log_file"
+  say "Running $1.sh of plan $PLAN_ID. The log is in $log_file"
 }
 
 # Each run has locked its own node before: of two that begin at the same moment both stop.
 check_no_other_run() {
   local busy
   busy=$(on_each "${nodes[*]}" node_is_busy "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
-  if [[ -n $busy ]]; then die "A script of kp2pcm is running on $busy. Nothing has been changed."; fi
+  if [[ -n $busy ]]; then die "Another kp2pcm script is running on $busy. Nothing has been changed."; fi
 }
 
 # An empty line if another run holds the lock.

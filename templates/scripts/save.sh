@@ -27,20 +27,20 @@ node_copy_files() { # DIRECTORY PATH...
 step_backup() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
-    say "There is a backup from before the cutover: it stays."
+    say "The backup from before the cutover is kept."
     return 0
   fi
   if [[ $dry_run == yes ]]; then
-    say "+ save Keepalived, network and cluster of ${nodes[*]} to $directory"
+    say "+ back up the Keepalived, network and cluster configuration of ${nodes[*]} to $directory"
     return 0
   fi
   rm -rf "$directory.new"
   mkdir -p "$directory.new"
-  say "+ save ${nodes[*]} to $directory"
+  say "+ back up ${nodes[*]} to $directory"
   for node in "${nodes[@]}"; do
     mkdir "$directory.new/$node"
     on "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
-      die "The backup is not complete: see above."
+      die "The backup is not complete. See above."
     # What has been disabled since the last one was so for the cluster's sake.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
@@ -54,5 +54,5 @@ step_backup() {
   rm -rf "$directory"
   mv "$directory.new" "$directory"
   share_notes
-  say "The backup is in $directory, on every node. Only root can read it: it has passwords."
+  say "The backup is in $directory on every node. Only root can read it, because it contains passwords."
 }

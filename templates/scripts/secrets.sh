@@ -26,10 +26,10 @@ check_secrets() {
   for ((at = 0; at < ${#secrets[@]}; at += 3)); do
     where="${secrets[at + 1]} ${secrets[at + 2]}"
     if ! text=$(secret_from "${secrets[at + 1]}" "${secrets[at + 2]}" 2>/dev/null); then
-      problem "${secrets[at]} stands for a secret, and the $where has none."
+      problem "${secrets[at]} stands for a secret, but the $where is missing or empty."
     elif ! is_carried "$text"; then
-      problem "The secret in the $where does not fit into the configuration: Pacemaker loses control characters, and" \
-        "&, < and double quotes behind a letter beyond ASCII."
+      problem "Pacemaker cannot store the secret in the $where. It loses control characters, and it loses &, < and" \
+        "double quotes that follow a non-ASCII character."
     fi
   done
 }

@@ -19,39 +19,40 @@ check_units() {
   local node key unit more said
   for node in "${reachable_nodes[@]}"; do
     # shellcheck disable=SC2046 # names of units
-    said=$(on "$node" node_unit_facts $(units_on "$node")) || die "$node does not say how its units are."
+    said=$(on "$node" node_unit_facts $(units_on "$node")) ||
+      die "$node does not report the state of its systemd units."
     while read -r key unit more; do judge_unit "$node" "$key" "$unit" "$more"; done <<<"$said"
   done
 }
 
 judge_unit() { # NODE KEY UNIT MORE
   case $2 in
-    missing) problem "$1 has no unit $3, which the cluster is to run there." ;;
+    missing) problem "$1 has no unit $3, which the cluster must run there." ;;
     alias)
-      problem "$1: $3 is another name of $4, and systemctl disable takes that name away. Name $4 where the" \
-        "configuration or kp2pcm.yaml names the service (in a check: systemctl is-active $4), and translate again."
+      problem "$1: $3 is an alias of $4, and systemctl disable removes that alias. Use $4 where the configuration or" \
+        "kp2pcm.yaml names the service (in a check: systemctl is-active $4), and translate again."
       ;;
     empty)
-      problem "$1: $3 does nothing itself and never fails, so that the cluster would not notice the end of the" \
-        "service. The service is ${4:-an instance of its template, ${3%.service}@NAME}: name that in the check or in" \
+      problem "$1: $3 does nothing itself and never fails, so the cluster would not notice a failure of the service." \
+        "The real service is ${4:-an instance of its template, ${3%.service}@NAME}. Use that name in the check or in" \
         "kp2pcm.yaml, and translate again."
       ;;
     never-fails)
       if [[ " ${plan[checked_units]} " == *" $3 "* ]]; then
-        problem "$1: $3 has no process that systemd watches and never fails: the check that it replaces would be" \
-          "lost. Translate without --manage-services, or name another unit in the check."
+        problem "$1: $3 has no process that systemd monitors, so it never fails and cannot replace the check." \
+          "Translate without --manage-services, or name another unit in the check."
       else
-        warn "$1: $3 has no process that systemd watches and never fails: the cluster starts and stops it, and" \
-          "notices nothing else."
+        warn "$1: $3 has no process that systemd monitors, so it never fails. The cluster starts and stops it, but" \
+          "cannot detect a failure."
       fi
       ;;
     generated)
-      warn "$1: systemd starts $3 at boot, in addition to the cluster, and systemctl disable does not change that: a" \
-        "generator enables it. For PostgreSQL of Debian and Ubuntu write manual in place of auto into start.conf," \
-        "next to its postgresql.conf."
+      warn "$1: systemd starts $3 at boot, in addition to the cluster. A generator enables it, so systemctl disable" \
+        "has no effect. For PostgreSQL on Debian and Ubuntu, replace auto with manual in start.conf, next to" \
+        "postgresql.conf."
       ;;
     enabled)
-      warn "$1: systemd starts $3 at boot, in addition to the cluster. Before the cutover: systemctl disable $3" \
+      warn "$1: systemd starts $3 at boot, in addition to the cluster. Before the cutover, run systemctl disable $3" \
         "(without --now). rollback.sh enables it again."
       ;;
   esac
@@ -102,7 +103,7 @@ give_back_units() {
   for node in "${reachable_nodes[@]}"; do
     for unit in $(units_on "$node"); do
       if [[ $dry_run == yes ]]; then
-        say "+ enable $unit on $node, where systemd started it before"
+        say "+ enable $unit on $node if it was enabled before the migration"
       elif [[ $(on "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then
         continue
       elif grep -qsxF "$unit enabled" "$WORK_DIR/backup/$node/services"; then
@@ -112,19 +113,19 @@ give_back_units() {
           run on "$node" systemctl enable --now "$unit"
         fi
       elif [[ " ${plan[notified_units]} " != *" $unit "* ]]; then
-        warn "The cluster does not run $unit on $node any more, and systemd does not start it at boot. If it did" \
-          "before the migration, on $node: systemctl enable --now $unit"
+        warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \
+          "before the migration, run on $node: systemctl enable --now $unit"
       fi
     done
   done
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
       ocf:heartbeat:Filesystem)
-        warn "The cluster looks after $id no more. If its line in /etc/fstab mounted ${parameter_of["$id directory"]}" \
-          "before, put it back on the nodes where it was so."
+        warn "The cluster no longer manages $id. If /etc/fstab mounted ${parameter_of["$id directory"]} before the" \
+          "migration, restore that line on the nodes that had it."
         ;;
       ocf:heartbeat:nginx)
-        warn "The cluster looks after $id no more. If systemd started it before: systemctl enable --now nginx"
+        warn "The cluster no longer manages $id. If systemd started it before, run: systemctl enable --now nginx"
         ;;
     esac
   done

@@ -73,8 +73,8 @@ node_try_check() { # ID COMMAND USER GROUP TIMEOUT
   if [[ -n $(node_explain_exec_error "$file") ]]; then
     return 0
   elif node_asks_for_keepalived < <(echo "${words[*]}" && grep -I '' "$file"); then
-    echo "problem the check $1 asks whether Keepalived runs. After the cutover it would fail on every node, and" \
-      "Pacemaker would stop the VIPs. Take that out of the check."
+    echo "problem the check $1 tests whether Keepalived runs. After the cutover it would fail on every node, and" \
+      "Pacemaker would stop the VIPs. Remove that test from the check."
   else
     # shellcheck disable=SC2016 # the inner shell expands it
     env -i 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
@@ -82,8 +82,8 @@ node_try_check() { # ID COMMAND USER GROUP TIMEOUT
       chroot --userspec="$user${4:+:$4}" --groups='' / \
       timeout --kill-after=2 "${5:-10}" "${words[@]}" </dev/null &>/dev/null || status=$?
     if ((status == 0)); then return 0; fi
-    echo "problem the check $1 ends with status $status as $user, so Pacemaker would stop the VIPs that Keepalived holds" \
-      "here. If it needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
+    echo "problem the check $1 exits with status $status as $user, so Pacemaker would stop the VIPs on this node. If" \
+      "the check needs a variable of Keepalived's unit, put NAME=VALUE into /etc/kp2pcm/environment on each node."
   fi
 }
 
@@ -131,15 +131,15 @@ node_check_file() { # USER GROUP run|read|look FILE
   if [[ $file != */* ]]; then file=$(type -P -- "$file" || true); fi
   if ! node_look_into "$3" "$file"; then return 0; fi
   if [[ ! -f $file ]]; then
-    echo "problem there is no $4. Put it there, or take it out of the configuration and translate again."
+    echo "problem there is no $4. Install it, or remove it from the configuration and translate again."
   elif ! id -- "$user" >/dev/null 2>&1; then
     echo "problem there is no account $user, so $4 has never run. Create it, or change script_user and translate again."
   elif ! chroot --userspec="$user${2:+:$2}" --groups='' / test "$sign" "$file"; then
-    echo "problem there is $4, and its user may not run it: see the permissions of the file and of its directories."
+    echo "problem the user $user may not use $4. Check the permissions of the file and of its directories."
   elif [[ $3 == run ]]; then
     node_explain_exec_error "$file" |
       while read -r reason; do
-        echo "warn $4 $reason, so it has never run. As a check it counts as succeeded, in Keepalived and in the cluster."
+        echo "warn $4 $reason, so it has never run. Keepalived and the cluster both count such a check as successful."
       done
   fi
 }
@@ -154,8 +154,8 @@ node_look_into() { # run|read|look FILE
     s/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/;\3;/g; s/"[^"]*"|\x27[^\x27]*\x27//g
     s/\b(echo|printf|logger) [^;&|]*//g; s~(service |init\.d/)keepalived (\w+)~systemctl \2 keepalived~g
     s/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)//g
-    s~.*'"$start"'.*~problem starts Keepalived, which would run beside Pacemaker. Take that out of the script.~
-    s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived: with Pacemaker that moves no address.~
+    s~.*'"$start"'.*~problem starts Keepalived, which would run beside Pacemaker. Remove that command.~
+    s~.*('"$end"'|keepalived.*xargs ([^;&]* )?kill).*~warn stops Keepalived, which moves no VIP under Pacemaker.~
     /^(problem|warn) /!s/.*//' | grep -n . |
     while IFS=: read -r line text; do echo "${text%% *} $2:$line ${text#* }"; done || true
   [[ $1 != look ]]

@@ -15,14 +15,14 @@ note_virtual_interface() { # RESOURCE NODE FAULT
   if [[ ${leaving[$1]} == ipvlan ]]; then
     consequence="moves to $planned, which has the same MAC address"
   else
-    consequence="has the MAC address of $planned after the cutover, no longer the virtual one: clients learn it by"
-    consequence+=" gratuitous ARP, and one that does not is cut off"
-    more=". Or keep the virtual MAC address: translate with --vmac macvlan"
+    consequence="gets the MAC address of $planned at the cutover, instead of the virtual one. Clients learn the new"
+    consequence+=" MAC address by gratuitous ARP, and a client that ignores it loses its connection"
+    more=". To keep the virtual MAC address, translate with --vmac macvlan"
   fi
   if [[ ${option["accept-new-mac"]:-} == yes ]]; then
     say "${plan["address $1"]} is on $interface of $2 and $consequence (--accept-new-mac)."
   else
-    problem "${plan["address $1"]} is on $interface of $2 and $consequence. Accept it: --accept-new-mac$more."
+    problem "${plan["address $1"]} is on $interface of $2 and $consequence. To accept this, add --accept-new-mac$more."
   fi
 }
 

@@ -6,7 +6,7 @@ check_watchers() {
   for node in "${reachable_nodes[@]}"; do
     if [[ ${pacemaker["node $node"]:-} != online ]] || ! needs_watcher "$node"; then continue; fi
     judge "the watcher runs on $node" \
-      "the watcher is dead or hangs on $node, so a lost link moves no VIP: see systemctl status kp2pcm-watcher" \
+      "the watcher is dead or hangs on $node, so a lost link moves no VIP. See systemctl status kp2pcm-watcher" \
       on "$node" node_has_live_watcher
   done
 }

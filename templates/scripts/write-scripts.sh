@@ -46,13 +46,13 @@ gather_scripts() {
 check_rollback_script() {
   if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
   if is_of_this_plan "$rollback_script"; then
-    bash -n "$rollback_script" || problem "The rollback script has a syntax error: see above."
+    bash -n "$rollback_script" || problem "The rollback script has a syntax error. See above."
   elif [[ -z ${option[rollback]:-} ]]; then
     problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."
   elif [[ ! -r $rollback_script ]]; then
-    problem "There is no $rollback_script. Leave --rollback out, and this script writes its own."
+    problem "$rollback_script does not exist. Without --rollback, this script writes its own rollback script."
   else
-    problem "$rollback_script is of another plan than $PLAN_ID."
+    problem "$rollback_script does not belong to the plan $PLAN_ID."
   fi
 }
 

@@ -137,7 +137,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
       );
     const gone = merge(pair([one]), pair([two], '', 150, 'VI_WEB'), add('192.0.2.99'));
     expect(membersIn(gone.cib).sort()).toEqual(['VI_1: own', 'VI_WEB: vip-192.0.2.11']);
-    expect(gone.said).toMatch(/^say VI_1 goes, but not what somebody has added to it: own$/m);
+    expect(gone.said).toMatch(/^say VI_1 leaves the plan, but is kept .* added to it by hand: own$/m);
     const taken = merge(pair([one]), pair([one, two], '', 150, 'VI_WEB'), add('192.0.2.11'));
     expect(membersIn(taken.cib)).toEqual(['VI_WEB: vip-192.0.2.10 vip-192.0.2.11']);
     expect(taken.said).toMatch(/^release own$/m);
@@ -159,7 +159,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
       text.replace('</constraints>', `${own.join('')}$&`),
     );
     expect(said.match(/^say .* goes.*/gm)).toEqual([
-      'say mine goes, and is not from a plan: what it names is gone',
+      'say mine was added by hand, and is removed because the resource that it refers to is gone.',
     ]);
     expect(cib).not.toContain('"VI_2"');
   });
@@ -221,6 +221,6 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     const checked = merge(pair([one], 'fall 3'), pair([one], 'fall 5'), (text) =>
       text.replace(/(name="fall" value=")3"/, '$19"'),
     );
-    expect(checked.said).toMatch(/^say check-web-\S*fall changes, and somebody had changed it/m);
+    expect(checked.said).toMatch(/^say check-web-\S*fall was changed by hand, and the plan overwrites/m);
   });
 });

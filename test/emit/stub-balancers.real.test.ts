@@ -66,7 +66,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
   });
 
   it.each([
-    ['active', 'enabled', /^ok {6}Keepalived checks the servers on (\S+)$/gm],
+    ['active', 'enabled', /^ok {6}Keepalived checks the real servers on (\S+)$/gm],
     [
       'active',
       'disabled',

@@ -133,7 +133,7 @@ step_preflight`,
   it('of a cluster that 0.1.0 has migrated is still one after a stop in the step cluster, and has a way back', () => {
     const world = stopped('0.1.0');
     const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
-    expect(output).toMatch(/Pacemaker has the addresses by an earlier plan/);
+    expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
     expect(status, output).toBe(0);
     expect(world.read('work/scripts/rollback.sh')).toBe(world.read('scripts/rollback.sh'));
   });
@@ -141,7 +141,7 @@ step_preflight`,
   it('of a cluster that 0.2.0 has migrated continues after a stop in the step cluster', () => {
     const world = stopped('0.2.0');
     const { status, output } = change(world);
-    expect(output).toMatch(/Pacemaker has the addresses by an earlier plan/);
+    expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
     expect(status, output).toBe(0);
     expect(existsSync(join(world.folder, 'work/scripts-before/migrate.sh'))).toBe(true);
   });

@@ -37,7 +37,7 @@ describe('check.sh with stubs for its tools', () => {
       const world = migrated(name);
       const { status, output } = world.run('check.sh', []);
       expect(output).not.toMatch(/NOT OK/);
-      expect(output).toMatch(/, which has the best score\nok {6}\S+-service runs there too\n/);
+      expect(output).toMatch(/, which has the highest score\nok {6}\S+-service runs there too\n/);
       expect(output).toMatch(/FENCING IS OFF[\s\S]*All checks passed/);
       expect(status).toBe(0);
       expect(world.calls('pcs')).toEqual([]);
@@ -54,13 +54,13 @@ describe('check.sh with stubs for its tools', () => {
       'maintenance-mode': () => 'true\n',
       simulation: () => ' * Move       VI_1_ip1     ( lb1 -> lb2 )\n',
       faults: [
-        '192.0.2.50 is on no node',
+        '192.0.2.50 is down',
         '192.0.2.50 has a placeholder on lo of lb1',
         'VI_1: Pacemaker does not run VI_1_ip1 on any node',
-        'VI_1-service of VI_1 runs on no node, and not where the group does',
+        'VI_1-service of VI_1 runs on no node, apart from its group',
         'not all of lb1 lb2 are online',
-        'the cluster is in maintenance mode: it looks after nothing',
-        'about to happen:',
+        'the cluster is in maintenance mode, so it manages nothing',
+        'Pacemaker is about to do this:',
         'Keepalived runs on lb1',
         'Keepalived runs on lb2',
       ],
@@ -73,10 +73,10 @@ describe('check.sh with stubs for its tools', () => {
           .replace('with_quorum="true"', 'with_quorum="false"')
           .replace(/(-service".*\n<node name=")lb1/, '$1lb2')}<failure op_key="x"/>\n`,
       faults: [
-        'VI_1-service of VI_1 runs on lb2, and not where the group does',
-        'lb2 is on standby: nothing can move there (pcs node unstandby lb2)',
+        'VI_1-service of VI_1 runs on lb2, apart from its group',
+        'lb2 is on standby, so nothing can move there (pcs node unstandby lb2)',
         'the cluster has no quorum',
-        'actions have failed: see pcs status',
+        'actions have failed. See pcs status',
         'Keepalived would start at the next boot of lb1: systemctl disable keepalived.service',
         'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
       ],
@@ -91,9 +91,9 @@ describe('check.sh with stubs for its tools', () => {
   });
 
   it.each([
-    ['that is gone from one of its interfaces', 'lb1 fe80::50 eth1 64\n', '', /fe80::50%eth1 is on no node/],
+    ['that is gone from one of its interfaces', 'lb1 fe80::50 eth1 64\n', '', /fe80::50%eth1 is down/],
     ['that another node has too', '', 'lb2 fe80::50 eth0 64\n', /fe80::50%eth0 is on more than one node/],
-    ['that is gone from lo', 'lb1 192.0.2.51 lo 32\n', '', /192\.0\.2\.51%lo is on no node/],
+    ['that is gone from lo', 'lb1 192.0.2.51 lo 32\n', '', /192\.0\.2\.51%lo is down/],
   ])('finds an address that counts on its interface alone, %s', (_, gone, more, message) => {
     const world = migrated('same address elsewhere');
     world.lay('addresses', (world.read('addresses') ?? '').replace(gone, '') + more);
@@ -168,10 +168,10 @@ describe('check.sh with stubs for its tools', () => {
     );
     const { output } = world.run('check.sh', []);
     expect(output.match(/^(?:NOT OK|note) .* holds .*/gm)).toEqual([
-      'NOT OK  a move by hand still holds VI_1, or keeps it off a node (cli-prefer-VI_1): crm_resource --clear --resource VI_1',
-      'NOT OK  a move by hand still holds VI_1_ip1, or keeps it off a node (cli-ban-VI_1_ip1-on-lb2): crm_resource --clear --resource VI_1_ip1',
-      'note    until 2999-01-01 00:00:00Z a move by hand holds VI_1, or keeps it off a node (cli-ban-VI_1-on-lb1): crm_resource --clear --resource VI_1',
-      'note    a constraint that is not from the plan holds VI_1, or keeps it off a node (mine): pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=1100',
+      'NOT OK  a manual move still pins VI_1 to a node or bans it from one (cli-prefer-VI_1). Run: crm_resource --clear --resource VI_1',
+      'NOT OK  a manual move still pins VI_1_ip1 to a node or bans it from one (cli-ban-VI_1_ip1-on-lb2). Run: crm_resource --clear --resource VI_1_ip1',
+      'note    until 2999-01-01 00:00:00Z a manual move pins VI_1 to a node or bans it from one (cli-ban-VI_1-on-lb1). To undo it: crm_resource --clear --resource VI_1',
+      'note    a constraint that is not from the plan pins VI_1 to a node or bans it from one (mine). To undo it: pcs constraint delete mine; pcs constraint location VI_1 prefers lb2=1100',
     ]);
     expect(output).toContain('2 check(s) failed');
   });
@@ -185,7 +185,7 @@ describe('check.sh with stubs for its tools', () => {
     expect(world.run('check.sh', ['--breif', '--brief']).status).toBe(3);
     expect(world.run('check.sh', ['--breif']).status).toBe(2);
     world.lay('addresses', 'lb1 192.0.2.51 eth0 32\n');
-    expect(brief()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is on no node\n' });
+    expect(brief()).toMatchObject({ status: 2, output: 'CRITICAL - 192.0.2.50 is down\n' });
   });
 
   it('finds constraints that a cutover has left', () => {
@@ -193,7 +193,7 @@ describe('check.sh with stubs for its tools', () => {
     world.layUnit('inactive', 'disabled');
     world.lay('status', healthy(plan, 'lb1'));
     const { status, output } = world.run('check.sh', []);
-    expect(output).toMatch(/constraints of the cutover are left/);
+    expect(output).toMatch(/the cutover has left temporary constraints/);
     expect(status).toBe(1);
   });
 });
@@ -234,7 +234,7 @@ describe('backup.sh with stubs for its tools', () => {
     world.run('backup.sh', []);
     world.layUnit('inactive', 'disabled');
     world.lay('work/cutover-begun', '');
-    expect(world.run('backup.sh', []).output).toMatch(/from before the cutover: it stays/);
+    expect(world.run('backup.sh', []).output).toMatch(/from before the cutover is kept/);
     expect(world.read('work/backup/lb1/unit')).toMatch(/^UnitFileState=enabled$/m);
   });
 });

@@ -27,7 +27,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     const world = worldOf('pair');
     world.lay('hook', 'if [[ "$name $*" == "pcs cluster setup "* ]]; then exit 1; fi\n');
     const failed = stepCluster(world);
-    expect(failed.output).toMatch(/pcs has not made the cluster/);
+    expect(failed.output).toMatch(/pcs failed to create the cluster/);
     expect(failed.status).toBe(1);
     // Manually, with the very command that the script has shown.
     world.layCluster(made);
@@ -35,7 +35,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     expect(stepCluster(world)).toMatchObject({ status: 0 });
     expect(world.clusterCommands().slice(before)).toEqual([]);
     const { status, output } = destroy(world);
-    expect(output).toMatch(/migrate\.sh has not made this cluster/);
+    expect(output).toMatch(/a cluster that migrate\.sh did not create/);
     expect(status).toBe(1);
   });
 
@@ -56,7 +56,7 @@ describe('migrate.sh takes a cluster for its own', () => {
     // What the step cluster itself proposes.
     world.layCluster(made);
     expect(destroy(world).output).toMatch(
-      expected === 'destroy' ? /The cluster is gone/ : /migrate\.sh has not made this cluster/,
+      expected === 'destroy' ? /The cluster has been destroyed/ : /a cluster that migrate\.sh did not create/,
     );
   });
 
@@ -70,9 +70,9 @@ describe('migrate.sh takes a cluster for its own', () => {
     renameSync(join(world.folder, 'corosync'), join(world.folder, 'made'));
     expect(stepCluster(world)).toMatchObject({ status: 0 });
     world.layCluster({ ...made, key: 'second' });
-    expect(destroy(world).output).toMatch(/migrate\.sh has not made this cluster/);
+    expect(destroy(world).output).toMatch(/a cluster that migrate\.sh did not create/);
     world.layCluster(made);
-    expect(destroy(world).output).toMatch(/The cluster is gone/);
+    expect(destroy(world).output).toMatch(/The cluster has been destroyed/);
   });
 });
 
@@ -89,7 +89,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     world.lay('no-quorum-policy', 'suicide\n');
     const { output, set } = setIn(world);
     expect(output).toMatch(
-      /has no-quorum-policy=suicide, which stays\. The plan would set no-quorum-policy=ignore/,
+      /keeps its setting no-quorum-policy=suicide\. The plan would set no-quorum-policy=ignore/,
     );
     expect(set).toEqual(['stonith-enabled=false']);
   });
@@ -130,10 +130,10 @@ describe('a cluster that does not start at boot', () => {
     world.lay('pacemaker.service', disabled);
     const { status, output } = stepCluster(world);
     for (const node of ['lb1', 'lb2'])
-      expect(output).toContain(`!! The cluster does not start when ${node} boots`);
+      expect(output).toContain(`!! Neither the cluster nor Keepalived will start when ${node} boots`);
     expect(status).toBe(0);
     world.lay('pacemaker.service', 'UnitFileState=enabled\n');
-    expect(stepCluster(world).output).not.toContain('does not start');
+    expect(stepCluster(world).output).not.toContain('Neither the cluster nor Keepalived');
   });
 
   it('stops migrate.sh, if that has made it and pcs cannot enable it', () => {
@@ -146,8 +146,8 @@ describe('a cluster that does not start at boot', () => {
   });
 
   it.each([
-    ['a failure', true, /^NOT OK {2}the cluster does not start when lb2 boots/m],
-    ['a note', false, /^note {4}the cluster does not start when lb2 boots/m],
+    ['a failure', true, /^NOT OK {2}neither the cluster nor Keepalived starts when lb2 boots/m],
+    ['a note', false, /^note {4}neither the cluster nor Keepalived starts when lb2 boots/m],
   ])('is %s to check.sh, as migrate.sh has made it or not', (_, isMade, expected) => {
     const world = worldOf('pair');
     if (isMade) stepCluster(world);
@@ -164,9 +164,9 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
       .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\nlook\n${commands}`)
       .output.match(/(?<=^note {4}).*/gm);
   const named = (cure: string) =>
-    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf names ${node}, .*: ${cure}`));
+    ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf uses the name ${node}, .* ${cure}`));
   const rewritten = (node: string) =>
-    expect.stringMatching(`^cloud-init writes /etc/hosts of ${node} .* ssh `);
+    expect.stringMatching(`^cloud-init rewrites /etc/hosts on ${node} .* ssh `);
   world.lay('etc/lb1/cloud.cfg', 'manage_etc_hosts: false\n# manage_etc_hosts: true\n');
   world.lay('etc/lb2/hosts', "# Your system has configured 'manage_etc_hosts' as True.\n");
   for (const commands of ['check_cluster', 'option[no-rollback]=yes\nstep_preflight'])
@@ -174,7 +174,7 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
   world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
   world.lay('etc/lb2/cloud-init.disabled', '');
   expect(notes('made_here() { :; }\ntell_names')).toEqual([
-    ...named('migrate.sh, started again'),
+    ...named('Run migrate.sh again'),
     rewritten('lb1'),
   ]);
   expect(notes('says["lb1 address"]="192.0.2.1 fd00::2"\ntell_names')).toBeNull();
@@ -191,7 +191,7 @@ describe('the token and the links', () => {
   it('of a cluster that was there before are compared with those of the plan, and not changed', () => {
     const world = withToken(3650);
     const { status, output } = stepCluster(world);
-    expect(output).toMatch(/token is 3650 ms .* takes about 8 s\. With 1318 ms it is about as fast/);
+    expect(output).toMatch(/token is 3650 ms .* takes about 8 s\. To make it about as fast .* token=1318 /);
     expect(output).toMatch(/: pcs cluster config update totem token=1318 token_coefficient=0$/m);
     expect(status).toBe(0);
     expect(world.clusterCommands()).toEqual([]);
@@ -274,7 +274,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     expect(world.read('calls')).not.toContain('s3cr3t');
 
     const rollback = world.run('rollback.sh', ['--yes']);
-    expect(rollback.output).toContain(`migrate.sh has added ${missing} to the cluster, and it stays in it`);
+    expect(rollback.output).toContain(`migrate.sh added ${missing} to the cluster, and it stays a member`);
     expect(world.clusterCommands()).toEqual(added);
   });
 
@@ -282,7 +282,7 @@ describe('a cluster that only some of the nodes belong to', () => {
     const world = partial([first, second]);
     world.lay('hook', 'if [[ "$name $*" == "pcs cluster node add "* ]]; then exit 1; fi\n');
     const { status, output } = stepCluster(world);
-    expect(output).toContain(`pcs has not added ${third}: see above`);
+    expect(output).toContain(`pcs failed to add ${third}. See above`);
     expect(status).toBe(1);
     expect(world.read('work/added-nodes')).toBe('');
   });
@@ -304,7 +304,7 @@ describe('a cluster that only some of the nodes belong to', () => {
   it('is not changed without a yes', () => {
     const world = partial([first, second]);
     const { status, output } = world.run('migrate.sh', ['--step', 'cluster']);
-    expect(output).toMatch(`the step cluster adds ${third} to it`);
+    expect(output).toMatch(`The cluster step adds ${third} to it`);
     expect(status).toBe(1);
     expect(world.clusterCommands()).toEqual([]);
   });
@@ -317,10 +317,8 @@ describe('a cluster that only some of the nodes belong to', () => {
     other.layCluster({ name: 'web', members: [third] });
     for (const world of [lost, other]) {
       const { status, output } = stepCluster(world);
-      expect(output).toMatch(/no cluster is ever destroyed here/);
-      expect(output).toMatch(
-        /new machine .* pcs cluster node remove NODE --skip-offline --force\. Then start/,
-      );
+      expect(output).toMatch(/This script never destroys a cluster/);
+      expect(output).toMatch(/new machine .* pcs cluster node remove NODE --skip-offline --force\. Then run/);
       expect(status).toBe(1);
       expect(world.clusterCommands()).toEqual([]);
     }

@@ -46,7 +46,7 @@ describe('a script that meets the cluster of another plan', () => {
     const world = meet({ ...fast, cluster: { ...fast.cluster, name: 'other', tokenMs: 3000 } });
     const { status, output } = world.run('migrate.sh', []);
     expect(status).toBe(1);
-    const [before = '', after] = output.split('There is no terminal to answer on');
+    const [before = '', after] = output.split('There is no terminal to read the answer from');
     expect(after).toBeDefined();
     expect(before).toMatch(
       /has the standard profile, and this script converts it to the fast .* --agents standard$/m,

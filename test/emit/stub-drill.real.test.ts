@@ -45,7 +45,7 @@ describe('check.sh --drill with preempt_delay', () => {
 
   it('finds a group that does not come back after it', () => {
     const { status, output } = returning(99).run('check.sh', ['--drill', '--yes']);
-    expect(output).toMatch(/NOT OK +GATEWAY went to gw2 and is on gw2, and should be on gw1/);
+    expect(output).toMatch(/NOT OK +GATEWAY went to gw2 and is on gw2, but should be on gw1/);
     expect(status).toBe(1);
   });
 });

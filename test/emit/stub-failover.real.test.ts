@@ -60,7 +60,7 @@ describe('check.sh asks whether a failover would work', () => {
     [
       'a check reports nothing on one node',
       { status: healthy(pair, 'lb1').replace(/<attribute name="kp_chk_haproxy".*\n/, '') },
-      'chk_haproxy reports nothing on lb1',
+      'chk_haproxy has no result on lb1',
     ],
     [
       'the quorum depends on each node',
@@ -125,7 +125,7 @@ describe('check.sh asks whether a failover would work', () => {
       'work/places': 'lb1 192.0.2.73 eth0/24\n',
       addresses: 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\nlb1 192.0.2.73 eth0 24\n',
     });
-    expect(output).toContain('192.0.2.73 is of an earlier plan, and still on lb1');
+    expect(output).toContain('192.0.2.73 of an earlier plan is still on lb1');
     expect(output).not.toContain('ip addr del');
   });
 });

@@ -66,7 +66,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
       for (const node of ['lb1', 'lb2']) expect(world.read(`files/${node}${path}`)).toBe(content);
 
     const { status, output } = world.run('rollback.sh', ['--yes'], connection);
-    expect(output).toMatch(/Keepalived holds the addresses/);
+    expect(output).toMatch(/Keepalived holds the VIPs/);
     expect(status).toBe(0);
     expect(world.read('addresses')).toBe(before);
     expect(world.read('lost')).toBeUndefined();
@@ -114,7 +114,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
       '192.0.2.50 is eth0/32 on lb1, the plan says eth0/24',
       '192.0.2.51 is on more than one node: lb1 lb2',
       'VI_1: Pacemaker does not run VI_1_ip2 on lb1 lb2',
-      'VI_1-service of VI_1 runs on lb1, and not where the group does',
+      'VI_1-service of VI_1 runs on lb1, apart from its group',
     ]);
     expect(output).toMatch(/4 check\(s\) failed/);
     expect(status).toBe(1);
@@ -126,7 +126,7 @@ describe('the scripts of a pair, with stand-ins for all that they call', () => {
     world.lay('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 eth0 32\n');
     world.lay('simulation', ' * Move VI_1 ( lb1 -> lb2 )\n');
     const warned = world.run('check.sh', ['--brief']);
-    expect(warned.output).toMatch(/^WARNING - .*about to happen: .*lb2 \)\n$/);
+    expect(warned.output).toMatch(/^WARNING - .*Pacemaker is about to do this: .*lb2 \)\n$/);
     expect(warned.status).toBe(1);
   });
 });

@@ -181,8 +181,8 @@ describe('assumed node names', () => {
 
   it.each([
     [[], /Name each other node with --peer NAME/],
-    [['--peer', 'lb1'], /these are known: lb1\. /],
-    [['--peer', 'lb2,lb3'], /The plan has 2 nodes, and these are known: lb1 lb2 lb3/],
+    [['--peer', 'lb1'], /these names are known: lb1\. /],
+    [['--peer', 'lb2,lb3'], /The plan has 2 nodes, but only these names are known: lb1 lb2 lb3/],
     [['--peer', '192.0.2.2'], /192\.0\.2\.2 is not a host name/],
     [['--peer', 'a;b'], /'a;b' is not a host name/],
   ])('stop the script before it does anything, with %j', (options, message) => {
@@ -209,9 +209,7 @@ except OSError:
 `;
     world.lay('terminal.py', program);
     world.lay('on-terminal', 'python3 "$STUB_WORLD/terminal.py"\n');
-    expect(runOn(world, 'lb1', '../on-terminal', []).output).toContain(
-      'What does uname -n print on the rest?',
-    );
+    expect(runOn(world, 'lb1', '../on-terminal', []).output).toContain('Names of the others (uname -n):');
     expect(readNames(world)).toEqual(['lb1', 'lb2']);
   });
 });

@@ -38,7 +38,7 @@ describe('migrate.sh refuses', () => {
       // The machine is all of its nodes at once, and finds its own token in the other's lock.
       world.edit(script, /\$\(<"\$1"\) == "\$2"/, '$STUB_NODE == lb1');
       const { status, output } = world.run(script, ['--yes']);
-      expect(output).toMatch(/A script of kp2pcm is running on lb2\. Nothing has been changed/);
+      expect(output).toMatch(/Another kp2pcm script is running on lb2\. Nothing has been changed/);
       expect(status).toBe(1);
     }
     expect(changes(world)).toEqual([]);
@@ -48,7 +48,7 @@ describe('migrate.sh refuses', () => {
     const world = pair();
     world.layUnit('inactive', 'disabled');
     const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
-    expect(output).toMatch(/lb1 holds addresses, and keepalived\.service does not run there/);
+    expect(output).toMatch(/lb1 holds VIPs, but keepalived\.service does not run there/);
     expect(status).toBe(1);
   });
 
@@ -66,7 +66,7 @@ describe('migrate.sh refuses', () => {
     world.lay('work/backup/SHA256SUMS', 'of nothing\n');
     world.layUnit('inactive', 'disabled');
     const { status, output } = world.run('migrate.sh', ['--step', 'cutover', '--yes']);
-    expect(output).toMatch(/keepalived\.service runs on no node\. What has put the addresses up\?/);
+    expect(output).toMatch(/keepalived\.service does not run on any node\. Find out what holds the VIPs/);
     expect(status).toBe(1);
     expect(world.calls('pcs').filter(({ words }) => words[0] === 'property')).toEqual([]);
   });
@@ -75,7 +75,7 @@ describe('migrate.sh refuses', () => {
     const world = pair();
     world.lay('maintenance-mode', 'true\n');
     const { status, output } = world.run('migrate.sh', ['--step', 'cutover', '--yes']);
-    expect(output).toMatch(/There is no backup in .*: --step backup/);
+    expect(output).toMatch(/rollback\.sh needs a backup in .* Run --step backup/);
     expect(status).toBe(1);
     expect(changes(world)).toEqual([]);
   });
@@ -100,11 +100,11 @@ describe('migrate.sh after the cutover', () => {
         .filter(({ words }) => words[0] === '--delete-all' && /kp-cutover/.test(words[3] ?? '')).length;
     const asked = world.run('migrate.sh', ['--step', 'cutover', '--yes']);
     expect(asked.output).toMatch(
-      /The addresses are up and stay where they are\. To let them move: .*--accept-moves/,
+      /The VIPs are up and stay where they are\. To let them move: .*--accept-moves/,
     );
     const before = unpinned();
     const { status, output } = world.run('migrate.sh', ['--step', 'cutover', '--yes', '--accept-moves']);
-    expect(output).toMatch(/Pacemaker does the above.*\(--accept-moves\)/);
+    expect(output).toMatch(/Pacemaker take the actions above.*\(--accept-moves\)/);
     expect(status).toBe(0);
     expect(unpinned() - before).toBe(1);
   });
@@ -115,7 +115,7 @@ describe('migrate.sh in a cluster with more nodes than the plan has', () => {
     const world = pair();
     world.lay('status', members('lb1', 'lb2', 'db1'));
     const { output } = world.run('migrate.sh', ['--step', 'configure', '--yes']);
-    expect(output).toMatch(/The cluster has other nodes too, db1: its properties stay/);
+    expect(output).toMatch(/The cluster has other nodes \(db1\), so its properties are kept/);
     const other = pair();
     // Nodes of Pacemaker Remote are among them.
     other.lay('status', members('lb1', 'lb2', 'db1', 'far1', 'guest1'));
@@ -134,7 +134,7 @@ describe('rollback.sh', () => {
     world.lay('unreachable', 'lb2\n');
     world.lay('status', members('lb1', 'lb2'));
     const { status, output } = world.run('rollback.sh', ['--yes', '--without', 'lb2']);
-    expect(output).toMatch(/lb2 cannot be reached, and is a member of the cluster/);
+    expect(output).toMatch(/lb2 cannot be reached, but is still a member of the cluster/);
     expect(status).toBe(1);
     expect(changes(world)).toEqual([]);
   });
@@ -145,13 +145,13 @@ describe('rollback.sh', () => {
     world.lay('unreachable', 'lb2\n');
     world.lay('status', members('lb1'));
     const refused = world.run('rollback.sh', ['--yes']);
-    expect(refused.output).toMatch(/go back without it: --without lb2\. Nothing has been changed/);
+    expect(refused.output).toMatch(/roll back with --without lb2\. Nothing has been changed/);
     expect(refused.status).toBe(1);
     expect(changes(world)).toEqual([]);
     expect(world.run('rollback.sh', ['--yes', '--without', 'lb2', '--destroy-cluster']).status).toBe(1);
     expect(changes(world)).toEqual([]);
     const { status, output } = world.run('rollback.sh', ['--yes', '--without', 'lb2']);
-    expect(output).toMatch(/lb2 was left out\. The cluster continues on the others/);
+    expect(output).toMatch(/lb2 was left out\. The cluster keeps running on the other nodes/);
     expect(output).not.toMatch(/The cluster is stopped/);
     expect(status).toBe(0);
     expect(world.read('work/left-out')).toBe('lb2 \n');
@@ -168,7 +168,7 @@ describe('rollback.sh', () => {
       words: ['addr', 'del', '192.0.2.50/32', 'dev', 'lo'],
     });
     // The world has it forever.
-    expect(output).toMatch(/192\.0\.2\.50 is on lb1 and lo of lb1[\s\S]*Keepalived needs a look/);
+    expect(output).toMatch(/192\.0\.2\.50 is on lb1 and lo of lb1[\s\S]*Check Keepalived: journalctl/);
     expect(status).toBe(1);
   });
 
@@ -179,7 +179,7 @@ describe('rollback.sh', () => {
       world.lay(`work/${marker}`, '');
     expect(world.run('rollback.sh', ['--yes']).output).toMatch(/The cluster is stopped/);
     const configured = world.run('migrate.sh', ['--step', 'configure', '--yes']);
-    expect(configured.output).toMatch(/It is removed first[\s\S]*Done\./);
+    expect(configured.output).toMatch(/That plan is removed first[\s\S]*Done\./);
     expect(configured.status).toBe(0);
   });
 
@@ -202,7 +202,7 @@ describe('rollback.sh', () => {
       world.lay('status', `${status}${orphan('VI_1_ip1', 'lb2', word)}</x>`);
       world.lay('maintenance-mode', 'true\n');
       const kept = world.run('rollback.sh', ['--yes', '--keep-cluster']);
-      expect(kept.output).toMatch(/Pacemaker still remembers resources that are gone/);
+      expect(kept.output).toMatch(/Pacemaker still lists deleted resources as running/);
       expect(kept.status).toBe(1);
     }
   });
@@ -225,7 +225,7 @@ describe('rollback.sh', () => {
       `if [[ "$name $*" == 'cibadmin --query --xpath '* ]]; then echo '${found.join('')}'; exit; fi\n`,
     );
     const { output } = world.run('rollback.sh', ['--yes']);
-    expect(output).toMatch(/not from the plan, and stays in the stopped cluster with it: mine$/m);
+    expect(output).toMatch(/added to the plan by hand, and stay in the stopped cluster: mine$/m);
     const calls = world.calls().map(({ words }) => words.join(' '));
     const order = calls.flatMap(
       (call) => /"cli-"|maintenance-mode --update true|cluster stop --all/.exec(call) ?? [],

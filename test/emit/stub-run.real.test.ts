@@ -74,18 +74,20 @@ describe('migrate.sh with stubs for its tools', () => {
     world.lay('cib', plan.resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
     const before = pcsCalls(world).length;
     const { status, output } = configure();
-    expect(output).toMatch(/in the cluster already/);
+    expect(output).toMatch(/already has this configuration/);
     expect(status).toBe(0);
     expect(pcsCalls(world)).toHaveLength(before);
     // The same addresses with another priority: not what the cluster has.
     world.edit('migrate.sh', /lb1=1150/, 'lb1=1160');
-    expect(configure().output).toMatch(/already, and not from this plan/);
+    expect(configure().output).toMatch(/and this plan did not create them/);
   });
 
   it('leaves the properties of a cluster with other resources alone, and stops at resources of the same name', () => {
     const { world, plan } = worldOf('pair');
     world.lay('cib', '<primitive id="database"/>\n');
-    expect(world.run('migrate.sh', ['--step', 'configure', '--yes']).output).toMatch(/its properties stay/);
+    expect(world.run('migrate.sh', ['--step', 'configure', '--yes']).output).toMatch(
+      /its properties are kept/,
+    );
     const set = offline(world).filter(([, word]) => word === 'property');
     expect(set).toEqual([]);
     const other = worldOf('pair').world;
@@ -155,7 +157,9 @@ describe('migrate.sh with stubs for its tools', () => {
     world.lay('maintenance-mode', 'true\n');
     const cutover = (...more: string[]) => world.run('migrate.sh', ['--step', 'cutover', '--yes', ...more]);
     world.lay('other-rollback.sh', 'PLAN_ID=000000000000\n');
-    expect(cutover('--rollback', `${world.folder}/other-rollback.sh`).output).toMatch(/of another plan/);
+    expect(cutover('--rollback', `${world.folder}/other-rollback.sh`).output).toMatch(
+      /does not belong to the plan/,
+    );
     expect(cutover('--rollback', `${world.folder}/none.sh`).output).toMatch(/There is no .*none\.sh/);
     expect(world.calls('systemctl').filter(({ words }) => words[0] === 'disable')).toEqual([]);
     expect(cutover().output).not.toMatch(/rollback\.sh\. Name it/);
@@ -185,13 +189,13 @@ describe('migrate.sh with stubs for its tools', () => {
     const configure = () => world.run('migrate.sh', ['--step', 'configure', '--yes']);
     const deleted = () => world.calls('cibadmin').filter(({ words }) => words.includes('--delete-all'));
 
-    expect(configure().output).toMatch(/not in maintenance mode any more\. Run it to its end/);
+    expect(configure().output).toMatch(/has left maintenance mode since\. Run rollback\.sh again/);
     expect(deleted()).toEqual([]);
 
     world.lay('maintenance-mode', 'true\n');
     const { output } = configure();
-    expect(output).toMatch(/It is removed first/);
-    expect(output).not.toMatch(/in the cluster already\./);
+    expect(output).toMatch(/That plan is removed first/);
+    expect(output).not.toMatch(/already has this configuration\./);
     expect(deleted().map(({ words }) => words.at(-1))).toEqual([expect.stringContaining(".='VI_1'")]);
     for (const marker of ['pushed', 'removing-plan']) expect(world.read(`work/${marker}`)).toBeUndefined();
   });
@@ -202,13 +206,13 @@ describe('migrate.sh with stubs for its tools', () => {
       'an address on two nodes, and one that nobody holds',
       'addresses',
       'lb1 192.0.2.50 eth0 24\nlb2 192.0.2.50 eth0 24\n',
-      [/192\.0\.2\.50 is on more than one node: lb1 lb2/, /192\.0\.2\.51 is on no node/],
+      [/192\.0\.2\.50 is on more than one node: lb1 lb2/, /192\.0\.2\.51 is down/],
     ],
     [
       'a group in two pieces, one with another prefix than the plan has',
       'addresses',
       'lb1 192.0.2.50 eth0 32\nlb2 192.0.2.51 eth0 32\n',
-      [/VI_1 is on different nodes/, /192\.0\.2\.50 is eth0\/32 on lb1, the plan says eth0\/24/],
+      [/VI_1 is split/, /192\.0\.2\.50 is eth0\/32 on lb1, the plan says eth0\/24/],
     ],
     [
       'the interface of use_vmac',
@@ -222,7 +226,7 @@ describe('migrate.sh with stubs for its tools', () => {
     const { status, output } = world.run('migrate.sh', ['--yes']);
     expect(status).toBe(1);
     for (const message of messages) expect(output).toMatch(message);
-    expect(output).toMatch(/Stopped in the step preflight[\s\S]*Nothing has been changed/);
+    expect(output).toMatch(/Stopped in the preflight step[\s\S]*Nothing has been changed/);
     expect(world.read('work/backup/SHA256SUMS')).toBeUndefined();
   });
 
@@ -231,7 +235,7 @@ describe('migrate.sh with stubs for its tools', () => {
     const others = ['lb1', 'lb2'].map((node) => `${node} fe80::50 docker0 64\n${node} fe80::50 lo 128\n`);
     world.lay('addresses', (world.read('addresses') ?? '') + others.join(''));
     const { status, output } = world.run('migrate.sh', ['--step', 'preflight']);
-    expect(output).toMatch(/VI_1: lb1 holds its addresses[\s\S]*VI_2: lb1 holds its addresses/);
+    expect(output).toMatch(/VI_1: lb1 holds its VIPs[\s\S]*VI_2: lb1 holds its VIPs/);
     expect(status).toBe(0);
     const rollback = world.run('rollback.sh', ['--dry-run']).output;
     expect(rollback).toMatch(
@@ -239,7 +243,7 @@ describe('migrate.sh with stubs for its tools', () => {
     );
     world.lay('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 lo 32\nlb1 fe80::50 eth1 128\n');
     const wrong = world.run('migrate.sh', ['--step', 'preflight']);
-    expect(wrong.output).toMatch(/VI_1: fe80::50%eth0 is on no node\./);
+    expect(wrong.output).toMatch(/VI_1: fe80::50%eth0 is down\./);
     expect(wrong.output).toMatch(/VI_2: fe80::50%eth1 is eth1\/128 on lb1, the plan says eth1\/64/);
   });
 
@@ -248,9 +252,9 @@ describe('migrate.sh with stubs for its tools', () => {
     const refused = world.run('migrate.sh', ['--step', 'preflight']);
     expect(refused.status).toBe(1);
     expect(refused.output).toMatch(
-      /192\.0\.2\.50 is on vrrp\.51 of lb1 and has the MAC address of eth0 after/,
+      /192\.0\.2\.50 is on vrrp\.51 of lb1 and gets the MAC address of eth0 at the cutover/,
     );
-    expect(refused.output).toMatch(/--accept-new-mac\. Or keep the virtual MAC address/);
+    expect(refused.output).toMatch(/--accept-new-mac\. To keep the virtual MAC address/);
     const accepted = world.run('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
     expect(accepted.output).toMatch(/is on vrrp\.51 of lb1 and has .*\(--accept-new-mac\)/);
     expect(accepted.status).toBe(0);
@@ -274,7 +278,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(world.calls('apt-get')[0]?.words).toEqual(
       expect.arrayContaining(['install', 'pcs', 'fence-agents']),
     );
-    expect(output).toMatch(/lb1 still lacks .*ocf:heartbeat:none-such.*Install it manually/);
+    expect(output).toMatch(/lb1 still lacks .*ocf:heartbeat:none-such.*Install that manually/);
     expect(status).toBe(1);
   });
 

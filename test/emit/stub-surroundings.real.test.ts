@@ -102,8 +102,8 @@ describe('preflight runs each check where the VIP depends on it', () => {
   }
 
   it.each([
-    ['#!/bin/sh\n[ -n "$STUB_WORLD" ]\n', 1, /ends with status 1 as root, so Pacemaker would stop the VIPs/],
-    ['#!/bin/sh\npidof keepalived || true\n', 1, /asks whether Keepalived runs/],
+    ['#!/bin/sh\n[ -n "$STUB_WORLD" ]\n', 1, /exits with status 1 as root, so Pacemaker would stop the VIPs/],
+    ['#!/bin/sh\npidof keepalived || true\n', 1, /tests whether Keepalived runs/],
     ['exit 1\n', 0, /does not begin with #!, so it has never run/],
     ['#!/bin/sh\r\nexit 1\r\n', 0, /has Windows line endings/],
   ])('and reports %j', (text, status, message) => {
@@ -219,7 +219,7 @@ describe('a plan with notify scripts', () => {
     const world = keep(new CorosyncWorld(plan));
     world.layUnit('inactive', 'disabled');
     world.lay('etc/lb1/keepalived.conf', '$DOWN=notify_backup b\nnotify_master a\n$DOWN\n');
-    expect(world.call('rollback.sh', hideScripts).output).toContain('runs its notify scripts on lb1');
+    expect(world.call('rollback.sh', hideScripts).output).toContain('notify scripts when it starts on lb1');
     expect(world.calls('mount')).toEqual([]);
   });
 });

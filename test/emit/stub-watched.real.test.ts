@@ -40,7 +40,7 @@ const attribute = /<attribute name="kp_chk_haproxy" value="0"\/>/;
 
 it('check.sh names each check on each node, and one that fails on a single node is no fault', () => {
   const { lines, status } = checked((text) => text.replace(attribute, (found) => found.replace('0', '1')));
-  expect(lines).toEqual(['note    chk_haproxy is bad on lb1', 'ok      chk_haproxy is good on lb2']);
+  expect(lines).toEqual(['note    chk_haproxy is failing on lb1', 'ok      chk_haproxy is healthy on lb2']);
   expect(status).toBe(0);
 });
 
@@ -49,16 +49,16 @@ it('check.sh is not content with a check that is bad or not known on every node'
     text.replace(attribute, (found) => found.replace('0', '1')).replace(attribute, ''),
   );
   expect(lines).toEqual([
-    'note    chk_haproxy is bad on lb1',
-    expect.stringMatching(/^NOT OK {2}chk_haproxy reports nothing on lb2/),
-    expect.stringMatching(/^NOT OK {2}chk_haproxy is good on no node/),
+    'note    chk_haproxy is failing on lb1',
+    expect.stringMatching(/^NOT OK {2}chk_haproxy has no result on lb2/),
+    expect.stringMatching(/^NOT OK {2}chk_haproxy is not healthy on any node/),
   ]);
   expect(status).toBe(1);
 });
 
 it('check.sh warns when the addresses have nowhere to go, and counts a check for good whose command is not there', () => {
   const bad = checked((text) => text.replace(attribute, (found) => found.replace('0', '1')), needing);
-  expect(bad.lines.at(-1)).toMatch(/^NOT OK {2}chk_haproxy is good on lb2 alone/);
+  expect(bad.lines.at(-1)).toMatch(/^NOT OK {2}chk_haproxy is healthy only on lb2/);
   expect(bad.status).toBe(1);
   const absent = checked((text) => text.replace(attribute, (found) => found.replace('0', 'absent')), needing);
   expect(absent.lines[0]).toMatch(/^note {4}chk_haproxy is not tracked, .* on lb1$/);

@@ -46,7 +46,7 @@ if said=$(on_each 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo 
     world.lay('unreachable', 'lb2\n');
     world.lay('hook', 'if [[ $name == crm_mon ]]; then exit 102; fi\n');
     const { status, output } = world.run('rollback.sh', ['--yes', '--without', 'lb2']);
-    expect(output).toMatch(/Pacemaker runs on lb1 +and does not answer/);
+    expect(output).toMatch(/Pacemaker runs on lb1 but does not answer/);
     expect(status).toBe(1);
     expect(world.changes()).toEqual([]);
   });
@@ -85,7 +85,7 @@ it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps 
     esac\n`,
   );
   const cutover = () => world.run('migrate.sh', ['--step', 'cutover', '--yes', '--accept-moves']);
-  expect(cutover().output).toContain('Keepalived still has the addresses. Start the script again.');
+  expect(cutover().output).toContain('Keepalived still holds the VIPs. Run the script again.');
   const signals = world.calls('systemctl').flatMap(({ words }) => (words[0] === 'kill' ? [words[1]] : []));
   expect(signals.sort()).toEqual([
     '--signal=SIGCONT',
@@ -93,7 +93,7 @@ it('the cutover lets Keepalived go on if VRRP has moved a group, and then keeps 
     '--signal=SIGSTOP',
     '--signal=SIGSTOP',
   ]);
-  expect(cutover().output).not.toContain('Start the script again.');
+  expect(cutover().output).not.toContain('Run the script again.');
   const pins = world
     .calls('cibadmin')
     .filter(({ words }) => words.join(' ').includes("<rsc_location id='kp-"));
@@ -118,12 +118,12 @@ describe('rollback.sh on the worst day', () => {
   });
 
   it.each([
-    ['its package is gone', 'unit', 'LoadState=not-found\n', /systemd knows no keepalived\.service/],
+    ['its package is gone', 'unit', 'LoadState=not-found\n', /the unit keepalived\.service does not exist/],
     [
       'its configuration is broken',
       'keepalived-version',
       "There are 1 missing '}'s or extra '{'s\n",
-      /says of its configuration: There are 1 missing/,
+      /complains about its configuration: There are 1 missing/,
     ],
   ])('takes no address that Keepalived could not have: %s', (_, file, text, message) => {
     const world = pair('Pacemaker');
@@ -140,8 +140,8 @@ describe('rollback.sh on the worst day', () => {
   it('removes nothing where Keepalived runs, however its files write the addresses', () => {
     const world = pair();
     const { status, output } = world.run('rollback.sh', ['--yes']);
-    expect(output).toMatch(/files do not name 192\.0\.2\.50 192\.0\.2\.51/);
-    expect(output).toMatch(/Keepalived holds the addresses/);
+    expect(output).toMatch(/configuration does not mention 192\.0\.2\.50 192\.0\.2\.51/);
+    expect(output).toMatch(/Keepalived holds the VIPs/);
     expect(status).toBe(0);
     expect(world.calls('ip').filter(({ words }) => words.includes('del'))).toEqual([]);
   });

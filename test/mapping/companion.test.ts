@@ -174,7 +174,7 @@ describe('a secret', () => {
         writeFileSync(join(folder, 'pass word'), `${first}\nsecond line\n`);
         const env = { SECOND: second, LC_ALL: 'C', PATH: process.env['PATH'] ?? '' };
         if (![first, second].every(isCarried)) {
-          expect(() => putIn(script, cib, env)).toThrow(/does not fit/);
+          expect(() => putIn(script, cib, env)).toThrow(/cannot store the secret/);
           return;
         }
         const out = putIn(script, cib, env);

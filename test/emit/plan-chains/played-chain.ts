@@ -128,13 +128,14 @@ class FileCluster {
 
 /** What migrate.sh says that becomes of each address. */
 function announced(output: string): Map<string, string> {
-  const [, text = ''] = output.split('What becomes of the addresses:\n');
+  const [, text = ''] = output.split('Effect on the VIPs:\n');
   const said = new Map<string, string>();
   for (const line of text.split(/^\S/m)[0]?.split('\n') ?? []) {
-    const [, stay] = /^ {2}where they are, without a break: (.*)/.exec(line) ?? [];
+    const [, stay] = /^ {2}stay where they are, without downtime: (.*)/.exec(line) ?? [];
     for (const address of stay?.split(' ') ?? []) said.set(address, 'stays');
     const [, address = '', rest = ''] = /^ {2}(\d\S*) (.*)/.exec(line) ?? [];
-    if (address !== '') said.set(address, rest.replace(/,? (and is away|without a break|due to).*/, ''));
+    if (address !== '')
+      said.set(address, rest.replace(/,? (with a short downtime|without downtime|due to).*/, ''));
   }
   return said;
 }
@@ -142,13 +143,13 @@ function announced(output: string): Map<string, string> {
 /** What has become of it, in the same words. */
 function happened(address: string, before: Places, after: Places, events: readonly string[][]): string {
   const [was, is] = [before.get(address)?.split(' '), after.get(address)?.split(' ')];
-  if (!was && !is) return 'stays on no node';
+  if (!was && !is) return 'stays down';
   if (!was) return `is added on ${is?.[0]}`;
   if (!is) return `is removed from ${was[0]}`;
   if (was[0] !== is[0]) return `moves from ${was[0]} to ${is[0]}`;
   if (was[1] !== is[1]) return `on ${was[0]} becomes ${is[1]}`;
   const wasAway = events.some(([what, , own]) => what === 'down' && own === address);
-  return wasAway ? `starts again on ${was[0]}` : 'stays';
+  return wasAway ? `restarts on ${was[0]}` : 'stays';
 }
 
 /** Without what people have set. */
@@ -195,7 +196,8 @@ async function playStep(cluster: FileCluster, { setup, event, killBefore }: Step
           );
       return wrong;
     }
-    if (/would be on no node/.test(output) && planned(own) === planned(cluster.read('live.xml'))) return [];
+    if (/would be down after the change/.test(output) && planned(own) === planned(cluster.read('live.xml')))
+      return [];
     return [`exit ${status}: ${output.slice(-1500)}`];
   }
   for (const address of new Set([...said.keys(), ...before.keys(), ...after.keys()])) {

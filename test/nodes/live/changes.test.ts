@@ -55,7 +55,7 @@ const changes: readonly (readonly [string, (others: readonly string[], joining: 
     [
       'a check is added',
       (others) => ({ lines, instances: [checked(web(others, further)), api(others, 200)] }),
-      /where they are, without a break: 192\.0\.2\.50 192\.0\.2\.51 192\.0\.2\.60/,
+      /stay where they are, without downtime: 192\.0\.2\.50 192\.0\.2\.51 192\.0\.2\.60/,
     ],
     [
       'an address is removed',

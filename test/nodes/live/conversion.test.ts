@@ -90,7 +90,7 @@ describe.skipIf(!requireCluster())('a cluster that was made before there were pr
     await migrate('old');
     await expectAgents('IPaddr2', 'route', 'track');
     const output = await migrate('fast');
-    expect(output).toContain('The cluster keeps its name, keepalived.');
+    expect(output).toContain('The cluster keeps its name, keepalived,');
     expect(output).not.toContain('--agents');
     await expectAgents('ip-route', 'track', 'vip');
     await moveAwayAndBack();

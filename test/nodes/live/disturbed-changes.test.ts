@@ -146,7 +146,7 @@ describe.skipIf(!requireCluster())('a change of a cluster that runs', () => {
       const ended = await Promise.all(nodes.map((node) => runIn(cluster, node, bundleFolder, 'migrate.sh')));
       const refused = ended.filter(({ status }) => status !== 0);
       expect(refused.length).toBeGreaterThanOrEqual(2);
-      for (const { stdout } of refused) expect(stdout).toContain('A script of kp2pcm is running');
+      for (const { stdout } of refused) expect(stdout).toContain('Another kp2pcm script is running');
     });
   });
 

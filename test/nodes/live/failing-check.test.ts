@@ -56,7 +56,7 @@ describe.skipIf(!requireCluster())('a check that fails', () => {
     await cluster.run('lb2', 'touch /root/bad');
     await isBad('lb2');
     const { status, stdout } = await runScript(cluster, 'lb1', 'check.sh');
-    expect(stdout).toMatch(/^NOT OK +check-web is good on no node/m);
+    expect(stdout).toMatch(/^NOT OK +check-web is not healthy on any node/m);
     expect(stdout).not.toContain('All checks passed.');
     expect(status).not.toBe(0);
   });

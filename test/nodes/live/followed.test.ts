@@ -61,7 +61,7 @@ describe.skipIf(!requireCluster())('an address that follows Redis', () => {
   it('is not migrated while another node is the primary', async () => {
     await promote('lb2');
     const { status, stdout } = await runScript(cluster, 'lb1', 'migrate.sh');
-    expect(stdout).toMatch(/VI_REDIS is on lb1, and redis-clone is promoted on lb2/);
+    expect(stdout).toMatch(/VI_REDIS is on lb1, but redis-clone is promoted on lb2/);
     expect(status).toBe(1);
     await promote('lb1');
   });

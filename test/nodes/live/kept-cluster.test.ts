@@ -61,7 +61,7 @@ describe.skipIf(!requireCluster())('on three real machines whose cluster runs an
       expect(status, stdout).not.toBe(0);
       expect(stdout).toContain('lb3');
       const back = await runScript(cluster, 'lb1', 'rollback.sh');
-      expect(back.stdout).toContain('go back without it: --without lb3');
+      expect(back.stdout).toContain('roll back with --without lb3');
       expect(back.status).toBe(1);
       await mustRun(cluster, 'lb1', 'rollback.sh', '--without lb3');
       await cluster.powerOn('lb3');
@@ -80,7 +80,7 @@ describe.skipIf(!requireCluster())('on three real machines whose cluster runs an
     await mustRun(cluster, 'lb1', 'migrate.sh');
     await cluster.run('lb1', 'pcs cluster stop --all');
     const { status, stdout } = await runScript(cluster, 'lb1', 'rollback.sh');
-    expect(stdout).toContain('The cluster does not run and still has the plan, in maintenance mode');
+    expect(stdout).toContain('The cluster is not running and still has the plan, in maintenance mode');
     expect(status).toBe(1);
     expect(await cluster.holders(address)).toEqual(['lb1']);
     const seen = await watched(cluster, 'a start with the plan', [address], async () => {

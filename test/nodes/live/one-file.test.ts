@@ -53,7 +53,9 @@ describe.skipIf(!requireCluster())('kp2pcm keepalived.conf > migrate.sh', () => 
 
     expect(await runScript('lb1', `bash ${storedScripts}/check.sh --brief`)).toMatch(/^OK - /);
     // A later run needs no names, and changes nothing.
-    expect(await runWithoutLoss('lb2', migrate)).toContain('where they are, without a break: 192.0.2.50');
+    expect(await runWithoutLoss('lb2', migrate)).toContain(
+      'stay where they are, without downtime: 192.0.2.50',
+    );
 
     // The copy runs on the other node, in a directory without any other file.
     await cluster.write(
@@ -63,7 +65,7 @@ describe.skipIf(!requireCluster())('kp2pcm keepalived.conf > migrate.sh', () => 
     );
     await cluster.run('lb2', 'rm -r /root/one');
     const rolledBack = await runWithoutLoss('lb1', 'bash /root/alone/rollback.sh --yes');
-    expect(rolledBack).toMatch(/\nKeepalived holds the addresses\.\n$/);
+    expect(rolledBack).toMatch(/\nKeepalived holds the VIPs\.\n$/);
     for (const node of cluster.nodes) {
       const { stdout } = await cluster.attempt(node, 'systemctl is-active keepalived pacemaker');
       expect(stdout).toBe('active\ninactive\n');

@@ -43,7 +43,7 @@ describe.skipIf(!requireCluster())('on two real machines that hold an address ea
     await cluster.run('lb2', 'mv /etc/corosync/corosync.conf /root');
     for (const step of ['preflight', 'cluster']) {
       const { status, stdout } = await runScript(cluster, 'lb1', 'migrate.sh', `--step ${step}`);
-      expect(stdout).toContain('no cluster is ever destroyed here');
+      expect(stdout).toContain('This script never destroys a cluster');
       expect(status).toBe(1);
     }
     await cluster.run('lb2', 'mv /root/corosync.conf /etc/corosync');

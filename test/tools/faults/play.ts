@@ -88,7 +88,7 @@ fi
 const toldIn = (output: string): string =>
   output
     .split('\n')
-    .filter((line) => !/^\+ |without a break/.test(line))
+    .filter((line) => !/^\+ |without downtime/.test(line))
     .join('\n');
 
 /** What must not be, after any run; empty if all is well. */

@@ -39,7 +39,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     const [held = ''] = (now.read('addresses') ?? '').split('\n').filter((line) => line.includes(address));
     now.lay('addresses', `${now.read('addresses')}${held.replace('lb1', 'lb2')}\n`);
     const { status, output } = now.run('rollback.sh', ['--yes']);
-    expect(output).toMatch(/have lost contact, and each has a cluster of its own/);
+    expect(output).toMatch(/have lost contact \(split brain\)/);
     expect(status, output).toBe(0);
     expect(now.holders(address)).toEqual(['lb1']);
     expect(now.units('on')).toEqual(['lb1-keepalived', 'lb2-keepalived']);
@@ -50,7 +50,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     now.limitNotes();
     now.fillNotes();
     const { status, output } = now.run('rollback.sh', ['--yes']);
-    expect(output).toMatch(/cannot be written: is the disk full\?/);
+    expect(output).toMatch(/cannot be written\. Is the disk full\?/);
     expect(status, output).toBe(0);
     expect(now.holders(address)).toEqual(['lb1']);
   });
@@ -60,7 +60,7 @@ describe('rollback.sh, in a cluster that is not as it was,', () => {
     now.lay('fault-before', `if [[ "$STUB_NODE $*" == 'lb1 start keepalived.service' ]]; then exit 1; fi\n`);
     const { status, output } = now.run('rollback.sh', ['--yes']);
     expect(output).toMatch(/Keepalived does not run on lb1/);
-    expect(output).not.toMatch(/Keepalived holds the addresses/);
+    expect(output).not.toMatch(/Keepalived holds the VIPs/);
     expect(status).toBe(1);
     expect(now.holders(address)).toEqual(['lb2']);
     expect(now.units('boot')).toEqual(['lb1-keepalived', 'lb2-keepalived']);
