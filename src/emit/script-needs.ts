@@ -52,9 +52,9 @@ export function requiredBy(agents: readonly string[]): string[][] {
   const packages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
   const calls = {
-    requires: all.flatMap(({ programs }) => programs),
-    debian_has: packages('debian'),
-    fedora_has: packages('fedora'),
+    needs_programs: all.flatMap(({ programs }) => programs),
+    needs_debian_packages: packages('debian'),
+    needs_fedora_packages: packages('fedora'),
   };
   return Object.entries(calls).flatMap(([name, words]) =>
     words.length > 0 ? [[name, ...new Set(words)]] : [],
@@ -80,7 +80,7 @@ export function watchedBy(plan: Plan): string[][] {
   return [...grouped.values()].map((all) => {
     const [{ name, agent, bad }] = all;
     const needing = all.flatMap(({ by, isNeeded }) => (isNeeded ? [by] : []));
-    return ['watches', name, agent, bad, ...new Set(needing)];
+    return ['tracks_health', name, agent, bad, ...new Set(needing)];
   });
 }
 
@@ -99,7 +99,7 @@ function returnDelays(plan: Plan): string[][] {
     const delays = agents.flatMap(({ agent, attributes }) =>
       agent === 'ocf:kp2pcm:preempt-delay' ? Number(attributes['delay']) : [],
     );
-    return delays.length > 0 ? [['returns_after', rule.resource, `${Math.max(...delays)}`]] : [];
+    return delays.length > 0 ? [['delays_failback', rule.resource, `${Math.max(...delays)}`]] : [];
   });
 }
 
@@ -120,7 +120,7 @@ export function needsOf(plan: Plan): CommandWord[][] {
   const [checked, notified] = [unitsMadeBy('managed-service'), unitsMadeBy('notified-service')];
   return [
     ...(release && alike
-      ? [['read_as', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
+      ? [['parsed_as_keepalived', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
       : []),
     ...files.map(({ node, user = '', group = '', access, path }) => [
       ...['needs_file', 'on', word(node), 'to', access, path],
@@ -132,10 +132,10 @@ export function needsOf(plan: Plan): CommandWord[][] {
     ...returnDelays(plan),
     ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
     ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
-    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves', resource, leaves]] : [])),
+    ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves_interface', resource, leaves]] : [])),
     ...(balancers.length > 0
-      ? [['balances', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
+      ? [['balances_load', balancers[0]?.keeper ?? '', ...balancers.map(({ node }) => word(node))]]
       : []),
-    ...secrets.map(({ placeholder, kind, source }) => ['secret', placeholder, kind, source]),
+    ...secrets.map(({ placeholder, kind, source }) => ['needs_secret', placeholder, kind, source]),
   ];
 }

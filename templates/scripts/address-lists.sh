@@ -1,16 +1,16 @@
-# Addresses that share a resource are to the other parts a resource each, RESOURCE/ADDRESS.
-note_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
+# Registers each VIP of a shared resource under its own ID, RESOURCE/ADDRESS, so that other parts can treat it alone.
+register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   local entry id node interface
   for entry in "${@:2}"; do
     id=$1/${entry%%/*}
-    note_address "$id" "${plan["group $1"]}"
-    note_parameter "$id" ip "${entry%%/*}"
+    register_vip "$id" "${plan["group $1"]}"
+    set_parameter "$id" ip "${entry%%/*}"
     entry=${entry#*/}
-    note_parameter "$id" cidr_netmask "${entry%%\%*}"
+    set_parameter "$id" cidr_netmask "${entry%%\%*}"
     interface=${entry#*%}
     for node in "${nodes[@]}"; do
       if [[ $entry != *%* ]]; then interface=${parameter_of["$1 nic@$node"]:-${parameter_of["$1 nic"]:--}}; fi
-      note_parameter "$id" "nic@$node" "${interface%%:*}"
+      set_parameter "$id" "nic@$node" "${interface%%:*}"
     done
   done
 }

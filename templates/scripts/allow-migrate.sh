@@ -1,20 +1,21 @@
-# Resources with allow-migrate: old releases of Pacemaker cannot migrate them safely.
+# Old releases of Pacemaker cannot safely migrate a resource that has allow-migrate.
 
-# Any node may be the one that plans for all. Resources that are not the plan's keep their setting.
-let_migrate_only_safely() { # FILE
-  local said setting
+# Removes allow-migrate from the plan's resources if any node has such a release, because any node can become the DC.
+disable_unsafe_migration() { # FILE
+  local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")
   setting="<nvpair( name=\"allow-migrate\"| id=\"($setting)-meta_attributes[^\"]*\"| value=\"true\"){3}"
   if ! grep -qsE "$setting" "$1" || ((${#reachable_nodes[@]} == 0)); then return 0; fi
-  said=$(on_each "${reachable_nodes[*]}" node_old_pacemaker) || true
-  if [[ -z $said ]]; then return 0; fi
-  on_file sed -i -E "/$setting/d" "$1"
-  warn "Pacemaker is too old to migrate VIPs safely (${said//$'\n'/, }). Each move stops and then starts them, with a" \
-    "few tenths of a second of downtime. Run migrate.sh again after you have updated Pacemaker."
+  node_output=$(on_nodes "${reachable_nodes[*]}" node_print_version_if_unsafe) || true
+  if [[ -z $node_output ]]; then return 0; fi
+  edit_cib_file sed -i -E "/$setting/d" "$1"
+  warn "Pacemaker is too old to migrate VIPs safely (${node_output//$'\n'/, }). Each move stops and then starts them," \
+    "with a few tenths of a second of downtime. Run migrate.sh again after you have updated Pacemaker."
 }
 
-# Its release, if an interrupted migration can go wrong: up to 2.0.4, and 2.1.5 unless the distribution has mended it.
-node_old_pacemaker() {
+# Prints Pacemaker's version if it mishandles an interrupted migration. That applies up to 2.0.4, and to 2.1.5 unless
+# the distribution has fixed it.
+node_print_version_if_unsafe() {
   local version package
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { sub(/-.*/, "", $2); print $2 }') || true
   if [[ $version == 2.1.5 ]]; then

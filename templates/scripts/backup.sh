@@ -9,9 +9,9 @@ END
 
 main() {
   parse_options "$@"
-  open_work_directory backup
+  take_lock_and_open_log backup
   find_this_node
   assume_reachable "${nodes[@]}"
-  if [[ $dry_run == no ]]; then find_notes && take_notes; fi
+  if [[ $dry_run == no ]]; then find_newest_state && fetch_newest_state; fi
   step_backup
 }

@@ -1,31 +1,30 @@
-# Nodes that balance services with IPVS (`balances` of the page above): who keeps the services once Keepalived has
-# stopped?
+# This part keeps the IPVS services of the load balancers running after Keepalived has stopped.
 
-# Keepalived without VRRP, unless ldirectord does it.
+# This unit runs Keepalived without VRRP to check the real servers. Plans that use ldirectord do not have it.
 CHECKER_UNIT=keepalived-checker.service
 
-# Once Keepalived is stopped: the start of the checker would stop it.
+# The checker starts only after Keepalived has been killed, because starting its unit would stop Keepalived's.
 hooks[when_managed]+=' start_checkers'
 
 start_checkers() {
   local node
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
-  for node in ${plan[balancers]}; do run on "$node" node_start_checker "$CHECKER_UNIT"; done
+  for node in ${plan[balancers]}; do run on_node "$node" node_start_checker "$CHECKER_UNIT"; done
 }
 
 node_start_checker() { # CHECKER-UNIT
   systemctl daemon-reload
   systemctl enable "$1"
-  node_spare_failed_servers systemctl start "$1"
+  node_exclude_failed_servers systemctl start "$1"
 }
 
-# A Keepalived that starts takes every real server for good until its checks have failed. What it adds at once to a service
-# that has others was out of it, and gets the weight 0; the checker removes it soon. If it has recovered just then, a timer
-# gives it its weight after five minutes.
-node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
+# A starting Keepalived adds every real server until its checks fail. This function starts it, and sets the weight of
+# each server that was missing from a working service to 0. The checker soon removes such a server. In case the server
+# has just recovered, a timer restores its weight after five minutes.
+node_exclude_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
-  # With inhibit_on_failure. Keepalived leaves the weight of a server that it finds.
+  # With inhibit_on_failure, a failed server has the weight 0. A starting Keepalived does not change that weight.
   sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1 has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/p' <<<"${known:-}"
   "$@" &
   pid=$!
@@ -42,22 +41,22 @@ node_spare_failed_servers() { # COMMAND-THAT-STARTS-IT...
   done
   if [[ -n $spared ]]; then
     file=$(mktemp /run/kp2pcm.weights.XXXXXX) &&
-      { declare -f node_give_weights && echo "node_give_weights ${spared@Q}"; } >"$file" &&
+      { declare -f node_restore_weights && echo "node_restore_weights ${spared@Q}"; } >"$file" &&
       systemd-run --quiet --on-active=5min bash "$file" ||
       echo "No timer could be started to restore these weights:$spared"
   fi
   wait "$pid"
 }
 
-# To those that still have none.
-node_give_weights() { # LINES-OF-IPVSADM
+# Restores the weight of each listed real server that still has the weight 0.
+node_restore_weights() { # LINES-OF-IPVSADM
   local line
   while read -r line; do
     if [[ -n $line && $(ipvsadm --save -n) == *"${line%% -w *} -w 0"* ]]; then ipvsadm --restore <<<"-e${line#-a}"; fi
   done <<<"$1"
 }
 
-# Without the checker a failed server continues to get connections.
+# Without the checker, a failed real server would keep getting connections.
 hooks[more_checks]+=' check_checkers'
 
 check_checkers() {
@@ -65,32 +64,32 @@ check_checkers() {
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
-    state=$(on "$node" systemctl show --property=ActiveState,UnitFileState "$CHECKER_UNIT" | sort | tr '\n' ' ')
+    state=$(on_node "$node" systemctl show --property=ActiveState,UnitFileState "$CHECKER_UNIT" | sort | tr '\n' ' ')
     case $state in
       'ActiveState=active UnitFileState=enabled ') ok "Keepalived checks the real servers on $node" ;;
-      'ActiveState=active '*) bad "$CHECKER_UNIT would not start at the next boot of $node" ;;
-      *) bad "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
+      'ActiveState=active '*) not_ok "$CHECKER_UNIT would not start at the next boot of $node" ;;
+      *) not_ok "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
     esac
   done
 }
 
-hooks[before_return]+=' end_balancers'
+hooks[before_return]+=' stop_balancers'
 
-end_balancers() {
+stop_balancers() {
   local node
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
     if [[ ${plan[balanced_by]} == keepalived ]]; then
-      run on "$node" node_remove_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
+      run on_node "$node" node_remove_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
         /etc/keepalived/keepalived-checker.conf
     else
-      run on "$node" node_end_ldirectord /run/ldirectord.ldirectord-kp2pcm.cf.pid
+      run on_node "$node" node_kill_ldirectord /run/ldirectord.ldirectord-kp2pcm.cf.pid
     fi
   done
 }
 
-# Ends the checker and removes it. It is suspended first: if only its parent were killed, it would take the services out
-# of the kernel, where Keepalived finds them.
+# Kills the checker and removes its files. All of its processes are suspended first. If only the parent died, its child
+# would remove the IPVS services that Keepalived is about to take over.
 node_remove_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then
@@ -102,9 +101,9 @@ node_remove_checker() { # CHECKER-UNIT FILE...
   systemctl daemon-reload
 }
 
-# ldirectord would take its services out of the kernel when it ends. Killed with its children, which are of its session,
-# it leaves them there, where Keepalived finds them; Pacemaker is in maintenance mode and does not start it again.
-node_end_ldirectord() { # PID-FILE
+# Kills ldirectord and its children, because a clean stop would remove the IPVS services that Keepalived is about to
+# take over. Pacemaker is in maintenance mode and does not restart it.
+node_kill_ldirectord() { # PID-FILE
   local pid session
   if [[ -s $1 ]] && read -r pid <"$1" && grep -q ldirectord "/proc/$pid/cmdline" 2>/dev/null; then
     session=$(ps -o sid= -p "$pid")

@@ -17,30 +17,30 @@ end_standby() {
   on_standby=
 }
 
-drill_node() { # NODE
+test_node_failover() { # NODE
   local key group first place text wanted running=' '
   local -A went_to=()
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
   confirm "Put $1 on standby? These resources will move or stop:$running"
-  # An end by a key or a lost terminal must not leave it there.
+  # The traps end the standby if the user presses Ctrl-C or the terminal closes.
   on_standby=$1
   trap end_standby EXIT
   trap 'exit 1' HUP INT TERM
   trap '' PIPE
   run pcs node standby "$1"
-  settle
-  run_all "${hooks[place_checks]}"
+  wait_until_idle
+  run_functions "${hooks[place_checks]}"
   for group in "${moving_groups[@]}"; do
     if [[ $running != *" ${plan["members $group"]%%[ /]*} "* ]]; then continue; fi
     place=${holders[${plan["members $group"]%% *}]:-no node}
     went_to[$group]=$place
-    judge "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
+    report_check "$group has left $1" "$1 is on standby, but $group is on $place" test "$place" != "$1"
   done
   end_standby
-  settle
-  read_cluster "$this_node"
+  wait_until_idle
+  read_cluster_status "$this_node"
   for group in "${!went_to[@]}"; do
     first=${plan["members $group"]%%[ /]*}
     wanted=$1
@@ -48,16 +48,16 @@ drill_node() { # NODE
     if [[ -n ${plan["delay $group"]:-} ]]; then wait_for_failback "$group" "$1"; fi
     place=${pacemaker["runs $first"]:-no node}
     text="$group went to ${went_to[$group]} and is on $place"
-    judge "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
+    report_check "$text, as it should be" "$text, but should be on $wanted" test "$place" = "$wanted"
   done
-  settle
-  run_all "${hooks[place_checks]}"
+  wait_until_idle
+  run_functions "${hooks[place_checks]}"
 }
 
-# OK 0, WARNING 1, CRITICAL 2, UNKNOWN 3: an address that is not where it should be is critical, all else a warning.
-brief() {
+# Exits like a Nagios plugin. A misplaced VIP is CRITICAL (2), and any other failed check is a WARNING (1).
+print_brief_status() {
   local check problems=0
-  # One by one: the first asks no Pacemaker, which may be down.
+  # The first failure ends the loop, because the later checks need Pacemaker, which may be down.
   for check in ${hooks[place_checks]}; do
     "$check"
     if ((problems == 0)); then continue; fi
@@ -65,7 +65,7 @@ brief() {
     trap - EXIT
     exit 2
   done
-  patience=0 run_all "check_watched ${hooks[more_checks]}"
+  patience=0 run_functions "check_tracked_health ${hooks[more_checks]}"
   if ((${#faults[@]} > 0)); then
     echo "WARNING - $(IFS=';' && echo "${faults[*]//$'\n'/ }")"
     trap - EXIT
@@ -74,10 +74,10 @@ brief() {
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
-# The script of an earlier plan would report what a later plan has changed as faults.
+# The check.sh of an earlier plan would report the changes of a later plan as failures.
 refuse_other_plan() {
   local message
-  find_notes
+  find_newest_state
   message=$(describe_other_plan check.sh)
   if [[ -z $message ]]; then return 0; fi
   if [[ ${option[brief]:-} != yes ]]; then die "$message"; fi
@@ -98,22 +98,22 @@ main() {
     say() { :; }
     local KP_SSH=${KP_SSH/ConnectTimeout=10/ConnectTimeout=1}
   else
-    open_work_directory check
+    take_lock_and_open_log check
   fi
-  read_places
+  read_recorded_vips
   find_this_node
   find_reachable_nodes
   refuse_other_plan
-  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then bad "not every node answers"; fi
+  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then not_ok "not every node answers"; fi
   if [[ ${option[brief]:-} == yes ]]; then
-    brief
+    print_brief_status
     return 0
   fi
-  run_all "${hooks[place_checks]} check_watched ${hooks[more_checks]}"
+  run_functions "${hooks[place_checks]} check_tracked_health ${hooks[more_checks]}"
   if [[ ${option[drill]:-} == yes ]]; then
     if ((problems > 0)); then die "The failover test does not run while a check fails."; fi
     check_no_other_run
-    for node in "${nodes[@]}"; do drill_node "$node"; done
+    for node in "${nodes[@]}"; do test_node_failover "$node"; done
   fi
   if ((problems > 0)); then die "$problems check(s) failed."; fi
   say "All checks passed."

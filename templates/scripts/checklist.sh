@@ -1,51 +1,50 @@
-hooks[place_checks]='check_addresses check_groups'
+hooks[place_checks]='check_vips check_groups'
 hooks[more_checks]='check_cluster check_boot check_fencing'
 
-# Only what is wrong is said.
-quiet=no
+quiet=no # With yes, only failed checks are printed.
 faults=()
 
 ok() {
   if [[ $quiet == no ]]; then say "ok      $*"; fi
 }
 
-bad() {
+not_ok() {
   count_problem
   faults+=("$*")
   say "NOT OK  $*"
 }
 
-judge() { # IF-SO IF-NOT COMMAND...
-  if "${@:3}"; then ok "$1"; else bad "$2"; fi
+report_check() { # SUCCESS-TEXT FAILURE-TEXT COMMAND...
+  if "${@:3}"; then ok "$1"; else not_ok "$2"; fi
 }
 
-check_addresses() {
+check_vips() {
   local resource node fault
-  look
+  collect_node_facts
   for resource in "${resources[@]}"; do
-    fault=$(fault_of "$resource" "${holders[$resource]:-}")
-    if [[ $fault == *' is down' ]]; then fault+=$(failing_everywhere "$resource"); fi
-    judge "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
+    fault=$(describe_vip_problem "$resource" "${holders[$resource]:-}")
+    if [[ $fault == *' is down' ]]; then fault+=$(explain_why_vip_is_down "$resource"); fi
+    report_check "${plan["address $resource"]} is on ${holders[$resource]:-} and nowhere else" "$fault" test -z "$fault"
     if [[ -n ${placeholders[$resource]:-} ]]; then
-      bad "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
+      not_ok "${plan["address $resource"]} has a placeholder on lo of ${placeholders[$resource]}"
     fi
   done
-  for resource in "${former[@]}"; do
+  for resource in "${former_vips[@]}"; do
     for node in ${holders[$resource]:-}; do
       # Clients may use it, so no command that deletes it is advised.
-      bad "$resource of an earlier plan is still on $node (${says["$node has $resource"]}). This plan does not move it."
+      not_ok "$resource of an earlier plan is still on $node (${facts["$node has $resource"]}), and will not move."
     done
   done
 }
 
-# Why no node has an address: what it needs is good on none. Empty if that is not so, or not known.
-failing_everywhere() { # RESOURCE
+# Prints the checks that keep a VIP down because they fail on every node. Prints nothing if there are none.
+explain_why_vip_is_down() { # RESOURCE
   local item node
   if ((${#pacemaker[@]} == 0)); then return 0; fi
   for item in ${plan[watched]}; do
     if [[ ${plan["needed $item"]} != *" ${plan["group $1"]:-} "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
-      if [[ $(state_on "$item" "$node") != failing ]]; then continue 2; fi
+      if [[ $(get_check_state "$item" "$node") != failing ]]; then continue 2; fi
     done
     printf ', because %s fails on every node' "${plan["tracker $item"]}"
   done
@@ -53,15 +52,15 @@ failing_everywhere() { # RESOURCE
 
 check_groups() {
   local group resource holding best place
-  read_cluster "$this_node"
+  read_cluster_status "$this_node"
   for group in "${moving_groups[@]}"; do
     for resource in ${plan["members $group"]}; do
       holding=${holders[$resource]:-}
       if [[ -z $holding || ${pacemaker["runs ${resource%%/*}"]:-} != "$holding" ]]; then
-        bad "$group: Pacemaker does not run $resource on ${holding:-any node}"
+        not_ok "$group: Pacemaker does not run $resource on ${holding:-any node}"
       fi
     done
-    best=$(best_of "$group")
+    best=$(find_preferred_node "$group")
     place="which has the highest score"
     if [[ $holding != "$best" ]]; then
       place="not on $best. Either it does not fail back, or a check lowers the score there (crm_simulate -sL)"
@@ -70,26 +69,26 @@ check_groups() {
     for resource in ${pacemaker["parts $group"]:-}; do
       if [[ -n ${plan["address $resource"]:-} ]]; then continue; fi
       place=${pacemaker["runs $resource"]:-no node}
-      judge "$resource runs there too" "$resource of $group runs on $place, apart from its group" \
+      report_check "$resource runs there too" "$resource of $group runs on $place, apart from its group" \
         test "$place" = "$holding"
     done
   done
 }
 
-state_on() { # ATTRIBUTE-OR-SERVICE NODE
+get_check_state() { # ATTRIBUTE-OR-SERVICE NODE
   local value=${pacemaker["attribute $2 $1"]:-}
   if [[ " ${pacemaker["runs $1"]:-} " == *" $2 "* ]]; then value=runs; fi
   case $value in
     "${plan["bad $1"]}") echo failing ;;
     '') echo 'not known' ;;
-    # Keepalived ignores it too.
+    # Keepalived also ignores a check whose command or user does not exist.
     absent) echo 'not tracked, because its command or its user does not exist,' ;;
     *) echo healthy ;;
   esac
 }
 
-# Each check on each node. One that passes nowhere leaves the addresses no node, or soon will.
-check_watched() {
+# Reports each health check on each node. A check that is healthy nowhere, or is required and has no standby, fails.
+check_tracked_health() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
     name=${plan["tracker $item"]}
@@ -98,73 +97,73 @@ check_watched() {
     for node in "${nodes[@]}"; do
       if [[ -n ${plan["avoids $name-clone $node"]:-} ]]; then continue; fi
       places+="$node "
-      state=$(state_on "$item" "$node")
-      # An agent that has just started needs a moment.
+      state=$(get_check_state "$item" "$node")
+      # An agent that has just started needs a moment for its first result.
       while [[ $state == 'not known' ]] && ((patience-- > 0)); do
         sleep 1
-        read_cluster "$this_node"
-        state=$(state_on "$item" "$node")
+        read_cluster_status "$this_node"
+        state=$(get_check_state "$item" "$node")
       done
       if [[ $state == healthy ]]; then
         ok "$name is healthy on $node"
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
-        bad "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
+        not_ok "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
       else
         say "note    $name is $state on $node"
       fi
       if [[ $state == healthy || $state == 'not tracked'* ]]; then able+="$node "; fi
     done
     if [[ -z $able ]]; then
-      bad "$name is not healthy on any node. To see what it checks: pcs resource config $name"
+      not_ok "$name is not healthy on any node. To see what it checks: pcs resource config $name"
     elif [[ -n ${plan["needed $item"]} && $places == *' '?* && $able != *' '?* ]]; then
-      bad "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
+      not_ok "$name is healthy only on ${able% }. If that node fails, the VIPs cannot fail over"
     fi
   done
 }
 
 check_cluster() {
   local moves node state
-  judge "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" all_online
+  report_check "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # The end of maintenance may stop a VIP whose checks fail everywhere, so that command is not advised.
+    # Ending maintenance mode is not advised, because it may stop a VIP whose checks fail everywhere.
     case $state in
-      standby) bad "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
-      maintenance) bad "$node is in maintenance mode, so nothing can move to it or away from it" ;;
+      standby) not_ok "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
+      maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
     esac
   done
-  tell_names
-  judge "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
-  judge "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
-  judge "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
+  report_corosync_names
+  report_check "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
+  report_check "no action has failed" "actions have failed. See pcs status" test -z "${pacemaker[failure]:-}"
+  report_check "the cluster is not in maintenance mode" "the cluster is in maintenance mode, so it manages nothing" \
     test "$(cluster_property maintenance-mode)" != true
   if cibadmin --query --xpath "//rsc_location[starts-with(@id,'kp-cutover-')]" >/dev/null 2>&1; then
-    bad "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
+    not_ok "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
   fi
   check_constraints
-  moves=$(planned_moves --live-check)
-  judge "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
-  judge "crm_verify accepts the configuration" "crm_verify -LV complains" is_valid --live-check
+  moves=$(list_pending_moves --live-check)
+  report_check "nothing is about to move" "Pacemaker is about to do this:"$'\n'"$moves" test -z "$moves"
+  report_check "crm_verify accepts the configuration" "crm_verify -LV complains" is_cib_valid --live-check
 }
 
-tell_names() {
+report_corosync_names() {
   local name node cure found=
-  for name in ${says["$this_node address"]:-}; do
+  for name in ${facts["$this_node address"]:-}; do
     if [[ $name == *:* || $name != *[!0-9.]* ]]; then continue; fi
     found=yes cure='Write its IP address as ring0_addr, then run: pcs cluster sync'
-    if [[ " ${nodes[*]} " == *" $name "* ]] && made_here; then
+    if [[ " ${nodes[*]} " == *" $name "* ]] && is_our_cluster; then
       cure='Run migrate.sh again to replace it with the IP address.'
     fi
     say "note    corosync.conf uses the name $name, which must resolve whenever Corosync starts. $cure"
   done
   for node in ${found:+"${nodes[@]}"}; do
-    if [[ -z ${says["$node cloud-init"]:-} ]]; then continue; fi
+    if [[ -z ${facts["$node cloud-init"]:-} ]]; then continue; fi
     say "note    cloud-init rewrites /etc/hosts on $node at each boot, so Corosync and ssh may fail to resolve the" \
       "node names. Set manage_etc_hosts to false, or add the nodes to /etc/cloud/templates/hosts.*"
   done
 }
 
-# What people have laid on the plan's resources, and no failed check outweighs. Only a move without an end is a fault.
+# Reports manual constraints that override the plan's scores. Only a manual move without an expiry counts as a failure.
 check_constraints() {
   local id resource node score end seconds text planned
   while IFS='|' read -r id resource node score end; do
@@ -172,13 +171,13 @@ check_constraints() {
     text="pins $resource to a node or bans it from one ($id)"
     planned=${plan["score $resource $node"]:-}
     if [[ $id == cli-* && -n $node ]]; then
-      bad "a manual move still $text. Run: crm_resource --clear --resource $resource"
+      not_ok "a manual move still $text. Run: crm_resource --clear --resource $resource"
     elif [[ $id == cli-* ]]; then
       if [[ -n $end ]] && seconds=$(date -d "$end" +%s 2>/dev/null) && ((seconds < $(date +%s))); then continue; fi
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
-      # pcs has put it in the place of the plan's score.
+      # The constraint may have replaced the plan's score for that node, so the advice restores the score.
       say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
         "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi
@@ -189,24 +188,24 @@ check_constraints() {
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
-# An administrator may start a cluster manually on purpose: there it is no failure.
+# A cluster that does not start at boot is a failure only if migrate.sh created it. Otherwise that may be intended.
 check_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
-      bad "Keepalived runs on $node"
-    elif [[ ${says["$node UnitFileState"]} == enabled ]]; then
-      bad "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
-    elif [[ -n ${says["$node starter"]:-} ]]; then
-      bad "Keepalived would start on $node with ${says["$node starter"]}"
+      not_ok "Keepalived runs on $node"
+    elif [[ ${facts["$node UnitFileState"]} == enabled ]]; then
+      not_ok "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
+    elif [[ -n ${facts["$node starter"]:-} ]]; then
+      not_ok "Keepalived would start on $node with ${facts["$node starter"]}"
     else
       ok "Keepalived is stopped and disabled on $node"
     fi
     text="neither the cluster nor Keepalived starts when $node boots (pcs cluster enable $node)"
-    if [[ ${says["$node cluster-boot"]} == enabled ]]; then
+    if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       ok "the cluster starts when $node boots"
-    elif made_here; then
-      bad "$text"
+    elif is_our_cluster; then
+      not_ok "$text"
     else
       say "note    $text"
     fi
@@ -216,8 +215,8 @@ check_boot() {
 check_fencing() {
   if [[ $(cluster_property stonith-enabled) != false && $(cluster_property fencing-enabled) != false ]]; then
     ok "fencing is not disabled"
-  elif plans_fencing; then
-    bad "fencing is disabled, but the plan enables it"
+  elif plan_has_fencing; then
+    not_ok "fencing is disabled, but the plan enables it"
   else
     say "FENCING IS OFF, as it was with Keepalived. A node that stops responding is assumed to be down, and a VIP" \
       "that cannot be stopped does not move."

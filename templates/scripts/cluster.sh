@@ -1,28 +1,27 @@
-# Step 4, cluster: makes one, or keeps the one that is there.
-
-# state: `none`; `there`, with all nodes; `partial`, with some, while the others have none; or `foreign`. text: the same
-# as a sentence. Nodes, each with a space after it: inside a cluster, missing one, and spare: theirs may be destroyed.
+# `state` is none, there (all nodes are members), partial (the other nodes have no cluster) or foreign. `text` explains
+# it. `inside` and `missing` list the nodes with and without a cluster, and `spare` those whose cluster may be
+# destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 
 assume_no_cluster() { cluster[state]=none; }
 
-# One that has resources is neither Debian's nor unfinished.
+# A cluster that has resources is never treated as Debian's default cluster or as an unfinished one.
 find_cluster() {
   local node name
-  look
+  collect_node_facts
   cluster[inside]='' cluster[missing]='' cluster[spare]=''
   for node in "${reachable_nodes[@]}"; do
-    name=${says["$node cluster"]:-}
-    # Debian's packages start it when they are installed.
-    if [[ "$name ${says["$node member"]:-} ${says["$node address"]:-}" == 'debian node1 127.0.0.1' &&
-      -z ${says["$node resource"]:-} ]]; then
+    name=${facts["$node cluster"]:-}
+    # Debian's packages start this one-node cluster when they are installed.
+    if [[ "$name ${facts["$node member"]:-} ${facts["$node address"]:-}" == 'debian node1 127.0.0.1' &&
+      -z ${facts["$node resource"]:-} ]]; then
       cluster[spare]+="$node "
       name=
     fi
     if [[ -z $name ]]; then cluster[missing]+="$node "; else cluster[inside]+="$node "; fi
   done
-  name=${says["${cluster[inside]%% *} cluster"]:-}
+  name=${facts["${cluster[inside]%% *} cluster"]:-}
   if [[ -z ${cluster[inside]} ]]; then
     cluster[state]=none
     cluster[text]="There is no cluster yet. The cluster step creates $CLUSTER_NAME."
@@ -30,9 +29,9 @@ find_cluster() {
     cluster[state]=foreign
     cluster[text]="The nodes belong to different clusters, or a member of $name has lost its corosync.conf. This"
     cluster[text]+=" script never destroys a cluster. If a new machine has the name of an old node, remove that node:"
-    cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then run this script again to add the new one."
+    cluster[text]+=" pcs cluster node remove NODE --skip-offline --force. Then run this script again to add it back."
     cluster[text]+=" If the new machine is already up, run this before the removal: pcs host auth NODE -u hacluster"
-    if [[ -e $WORK_DIR/making-cluster && " ${!says[*]} " != *' resource '* ]] && made_here; then
+    if [[ -e $WORK_DIR/making-cluster && " ${!facts[*]} " != *' resource '* ]] && is_our_cluster; then
       cluster[state]=none
       cluster[text]="An earlier run left the cluster $CLUSTER_NAME unfinished. The cluster step creates it again."
       cluster[spare]+=${cluster[inside]}
@@ -44,16 +43,16 @@ find_cluster() {
     cluster[text]="The nodes belong to the cluster $name, which is kept."
   else
     cluster[state]=partial
-    cluster[text]="The cluster $name on ${cluster[inside]% } is kept. The cluster step adds ${cluster[missing]% } to it."
+    cluster[text]="The cluster $name (${cluster[inside]% }) is kept. The cluster step adds ${cluster[missing]% } to it."
     cluster[text]+=" Existing resources may then start or move there, unless you ban them (pcs constraint location)."
   fi
 }
 
-# A node that has lost its files is still a member to the others, and cannot be added.
+# False also if a member has lost its corosync.conf. The other nodes still list it, so pcs cannot add it.
 is_one_cluster() { # NAME
-  local node inside=${says["${cluster[inside]%% *} member"]}
+  local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
-    if [[ "${says["$node cluster"]} ${says["$node member"]}" != "$1 $inside" || " $inside " != *" $node "* ]]; then
+    if [[ "${facts["$node cluster"]} ${facts["$node member"]}" != "$1 $inside" || " $inside " != *" $node "* ]]; then
       return 1
     fi
   done
@@ -62,14 +61,14 @@ is_one_cluster() { # NAME
   done
 }
 
-# hacluster's password: from --password-file, or from the terminal. It reaches no command line and no log.
+# Reads the password of hacluster from --password-file or the terminal. It never appears in a command line or a log.
 read_password() {
   local member=${cluster[inside]%% *}
   if [[ ${cluster[state]} == there || $dry_run == yes ]]; then return 0; fi
-  # shellcheck disable=SC2086 # nodes
+  # shellcheck disable=SC2086 # one word for each node
   if [[ -n ${option["password-file"]:-} ]]; then
     IFS= read -r password <"${option["password-file"]}" || true
-  elif on "${member:-$this_node}" pcs status pcsd ${cluster[missing]} >/dev/null 2>&1; then
+  elif on_node "${member:-$this_node}" pcs status pcsd ${cluster[missing]} >/dev/null 2>&1; then
     return 0
   elif [[ -t 0 ]]; then
     read -r -s -p "Nothing has been changed yet. Password of hacluster on the nodes: " password
@@ -80,20 +79,21 @@ read_password() {
   fi
 }
 
-# Lets pcs on one node know others, unless it does.
-authorize() { # ON-NODE COMMAND...
+# Runs pcs host auth on a node. Without a password it does nothing, because the nodes are then already authenticated.
+authenticate_nodes() { # ON-NODE COMMAND...
   if [[ $dry_run == no && -z $password ]]; then return 0; fi
-  doing "$(quoted "${@:2}") (the password on standard input)" on_with_input <(printf '%s\n' "$password") "$@"
+  run_described "$(quote_words "${@:2}") (the password on standard input)" \
+    on_node_with_input <(printf '%s\n' "$password") "$@"
 }
 
-end_spare_clusters() {
+destroy_spare_clusters() {
   if [[ -z ${cluster[spare]} ]]; then return 0; fi
   say "${cluster[spare]% }: removing a cluster without resources, left by Debian's packages or by an interrupted run."
-  # One that has just started would take up to 20 s to stop. systemd starts again what was killed, which needs the file.
-  run on_each "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
+  # The cluster is killed, because a clean stop can take 20 s. Without corosync.conf, systemd cannot restart it.
+  run on_nodes "${cluster[spare]}" bash -c 'rm -f /etc/corosync/corosync.conf; pcs cluster kill; pcs cluster destroy'
 }
 
-note_cluster_command() { # PROGRAM WORD...
+record_cluster_command() { # PROGRAM WORD...
   local word node=
   if [[ $2 == host ]]; then authorize_command=("$@") && return 0; fi
   set_up_command=("$@")
@@ -109,44 +109,43 @@ note_cluster_command() { # PROGRAM WORD...
 }
 
 authorize_command=() set_up_command=()
-# As `ping_interval=200`.
-link_timers=()
-# How pcs is told the addresses of a node.
+link_timers=() # NAME=VALUE, such as ping_interval=200
+# Maps each node to its `addr=` arguments for pcs.
 declare -A links_of=()
 
-# Corosync looks names up at each start: another /etc/hosts, as cloud-init writes it, would part the nodes. Rather IPv4,
-# since all nodes need the same; empty where the name is not known.
-address_of_node() { # NODE
+# Prints a node's IP address, or nothing. IPv4 is preferred, because all nodes need the same family. With names in
+# corosync.conf, a rewrite of /etc/hosts by cloud-init could split the cluster.
+resolve_node_address() { # NODE
   { getent ahosts "$1" || true; } | awk '
     $1 !~ /^127\.|^::1$/ && (found == "" || found ~ /:/ && $1 !~ /:/) { found = $1 }
     END { print found }'
 }
 
-make_cluster() {
+create_cluster() {
   local word address words=()
-  end_spare_clusters
+  destroy_spare_clusters
   for word in "${set_up_command[@]:4}"; do
     words+=("$word")
     if [[ " ${nodes[*]} " != *" $word "* || -n ${links_of[$word]:-} ]]; then continue; fi
-    address=$(address_of_node "$word")
+    address=$(resolve_node_address "$word")
     words+=(${address:+"addr=$address"})
   done
-  authorize "$this_node" "${authorize_command[@]}"
-  forget made-cluster
-  note making-cluster "$CLUSTER_NAME $TOKEN 0"
+  authenticate_nodes "$this_node" "${authorize_command[@]}"
+  remove_state_files made-cluster
+  write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${set_up_command[@]::4}" "${words[@]}"; then
     find_cluster
-    # Where nothing is left of it, a cluster that is there at the next run is an administrator's.
-    if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then forget making-cluster; fi
-    # On busy machines pcs gives up waiting while a node is still on its way (seen).
+    # If pcs has left nothing behind, a cluster that the next run finds is not ours.
+    if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
+    # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
   fi
-  run on_each "${nodes[*]}" node_shorten_first_election || true
+  run on_nodes "${nodes[*]}" node_shorten_first_election || true
   run pcs cluster start --all
 }
 
-# Pacemaker would wait 20 s for others before the nodes elect one that leads. Later a node might be fenced that is only
-# slower.
+# By default, Pacemaker waits 20 s before it elects the first DC. The short dc-deadtime is removed after that election,
+# because it could get a slow node fenced.
 node_shorten_first_election() {
   local cib=/var/lib/pacemaker/cib/cib.xml
   if [[ -e $cib ]]; then return 0; fi
@@ -156,22 +155,22 @@ node_shorten_first_election() {
 
 add_missing_nodes() {
   local node address links first member=${cluster[inside]%% *}
-  end_spare_clusters
+  destroy_spare_clusters
   for node in ${cluster[missing]}; do
-    address=$(address_of_node "$node")
+    address=$(resolve_node_address "$node")
     links=${links_of[$node]:-${address:+addr=$address}}
     first=${links%% *}
-    authorize "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
-    # It would start there at the next boot, beside Pacemaker.
-    if [[ $changing == yes ]]; then run on "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
-    # For rollback.sh, and for a run that continues from here.
+    authenticate_nodes "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
+    # Otherwise Keepalived would start beside Pacemaker at the next boot of the new node.
+    if [[ $changing == yes ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
+    # rollback.sh and a resumed run read this list.
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
-    run on "$member" pcs cluster node add "$node" $links --start --enable --wait=60 ||
+    run on_node "$member" pcs cluster node add "$node" $links --start --enable --wait=60 ||
       say "Checking whether $node has joined the cluster anyway."
   done
   if [[ $dry_run == yes ]]; then return 0; fi
-  # pcs also fails when it gives up waiting for a start.
+  # pcs also fails if it only times out while the node starts, so the membership is checked again.
   find_cluster
   if [[ ${cluster[state]} == there ]]; then return 0; fi
   for node in ${cluster[missing]}; do sed -i "/^$node\$/d" "$WORK_DIR/added-nodes"; done
@@ -183,44 +182,44 @@ step_cluster() {
   if ((${#reachable_nodes[@]} > 0)); then find_cluster; fi
   say "${cluster[text]}"
   case ${cluster[state]} in
-    none) make_cluster ;;
+    none) create_cluster ;;
     partial) add_missing_nodes ;;
     foreign) die "Nothing has been changed." ;;
   esac
   if [[ $dry_run == yes ]]; then return 0; fi
-  look
-  if [[ -e $WORK_DIR/making-cluster ]] && made_here; then
-    marks=${says["$this_node marks"]:-}
-    note made-cluster "${marks##* }"
+  collect_node_facts
+  if [[ -e $WORK_DIR/making-cluster ]] && is_our_cluster; then
+    marks=${facts["$this_node marks"]:-}
+    write_state_file made-cluster "${marks##* }"
   fi
-  # Somebody else's must not come to look like one of this script later on.
-  forget making-cluster
-  # One that an earlier run has made may be stopped and disabled by a rollback.
-  if made_here && ! on_each "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
+  # The marker is removed, so that a cluster that somebody else creates later is not mistaken for ours.
+  remove_state_files making-cluster
+  # A rollback may have stopped and disabled the cluster that an earlier run created.
+  if is_our_cluster && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
     run pcs cluster start --all || true
   fi
-  until all_online; do
+  until are_all_nodes_online; do
     ((patience-- > 0)) ||
       die "Not all of ${nodes[*]} are online. See pcs status. This script does not start an existing cluster."
     sleep 0.5
   done
-  if made_here && [[ $(cluster_property dc-deadtime) == 1s ]]; then
+  if is_our_cluster && [[ $(cluster_property dc-deadtime) == 1s ]]; then
     crm_attribute --type crm_config --name dc-deadtime --delete >/dev/null 2>&1 || true
   fi
-  compare_token
-  run_all "${hooks[cluster_ready]}"
+  update_corosync_settings
+  run_functions "${hooks[cluster_ready]}"
   for node in "${nodes[@]}"; do
-    if [[ ${says["$node cluster-boot"]} == enabled ]]; then
+    if [[ ${facts["$node cluster-boot"]} == enabled ]]; then
       continue
-    elif made_here; then
+    elif is_our_cluster; then
       run pcs cluster enable --all ||
         die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
-      # Some administrators start a cluster manually on purpose: theirs is left so.
+      # Some administrators start their cluster manually on purpose, so this setting is left alone.
       warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
-  share_notes
+  distribute_state
 }
 
 lacks_link_timers() {
@@ -228,24 +227,25 @@ lacks_link_timers() {
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
 
-# Only changed where migrate.sh has made the cluster. Failover takes 2.2 times as long as the token (measured).
-compare_token() {
+# Updates the token, link timers and node addresses if migrate.sh created the cluster. For any other cluster, it only
+# warns of a longer token. A failover takes about 2.2 times the token.
+update_corosync_settings() {
   local token node address names=()
   token=$(corosync-cmapctl -g runtime.config.totem.token 2>/dev/null | awk '{ print $NF }') || true
-  for node in ${says["$this_node address"]:-}; do
+  for node in ${facts["$this_node address"]:-}; do
     if [[ " ${nodes[*]} " != *" $node "* ]]; then continue; fi
-    address=$(address_of_node "$node")
+    address=$(resolve_node_address "$node")
     names+=(${address:+"$node=$address"})
   done
   if [[ ! $token =~ ^[0-9]+$ ]]; then
     return 0
   elif [[ $token == "$TOKEN" && ${#names[@]} == 0 ]] && ! lacks_link_timers; then
     return 0
-  elif made_here; then
-    # pcs gives the file of this node to all.
-    run on "$this_node" node_set_links "${names[*]}" "${link_timers[@]}"
+  elif is_our_cluster; then
+    # The next pcs command copies this node's corosync.conf to all nodes.
+    run on_node "$this_node" node_set_links "${names[*]}" "${link_timers[@]}"
     run pcs cluster config update totem token="$TOKEN" token_coefficient=0
-    # Up to 3.1.10 Corosync sets the timers of the links by the token that it had before.
+    # Without a reload, Corosync up to 3.1.10 derives the link timers from the previous token.
     run pcs cluster reload corosync
   elif ((token > TOKEN)); then
     warn "Corosync's token is $token ms in this cluster, so a failover takes about $((token * 22 / 10000)) s. To make" \
@@ -253,13 +253,13 @@ compare_token() {
   fi
 }
 
-# Addresses in place of names; and timers in the section `interface` of each link, which pcs only writes where it has
-# something to say.
+# Edits corosync.conf. Replaces node names with IP addresses, and writes the timers into the `interface` section of each
+# link. A missing section is added, because pcs writes one only for a link with options.
 node_set_links() { # "NODE=ADDRESS..." NAME=VALUE...
   local file=/etc/corosync/corosync.conf new=$1 lines
   shift
   lines=$(printf '        knet_%s\n' "${@/=/: }")
-  # The first time it only looks which links there are, and which have a section.
+  # awk reads the file twice. The first pass finds the links, and which of them have a section.
   awk -v lines="$lines" -v names="$new" '
     BEGIN { count = split(names, pair, /[ =]/); for (i = 1; i < count; i += 2) address[pair[i]] = pair[i + 1] }
     NR == FNR && $1 ~ /^ring[0-7]_addr:$/ { links[substr($1, 5, 1)] }

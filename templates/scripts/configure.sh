@@ -1,35 +1,35 @@
-# Step 5, configure: the plan's commands change a file, which is checked and then given to the cluster at once.
+# Step 5, configure. The plan's commands edit a copy of the CIB, which is checked and then loaded in a single update.
 NEW_CIB=$WORK_DIR/new.xml
-# The commands for the file, each with the number of its words before it.
+# The queue holds the commands that edit the copy. Each command is preceded by its number of words.
 queued=()
-# `yes` if the cluster has an administrator who may have set some, with a watchdog that fences for example; or `all`.
+# With `yes`, cluster properties that an administrator has set are kept. With `all`, the plan sets no property.
 keeps_properties=no
-# Those that the plan does not know, with a space after each.
+# Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
 
-queue() { # PROGRAM WORD...
+add_to_queue() { # PROGRAM WORD...
   queued+=("$#" "$@")
-  if [[ $changing == no ]]; then say "+ $(quoted "$@")"; fi
+  if [[ $changing == no ]]; then say "+ $(quote_words "$@")"; fi
 }
 
-queue_command() { # PROGRAM WORD...
+queue_plan_command() { # PROGRAM WORD...
   if [[ $1 == cibadmin ]]; then
-    queue env CIB_file="$NEW_CIB" "$@"
+    add_to_queue env CIB_file="$NEW_CIB" "$@"
   elif [[ "$2 $3" == 'property set' ]]; then
     set_properties "${@:4}"
   elif [[ "$dry_run $changing $2 $3 ${5:-}" == 'yes yes resource create ocf:kp2pcm:'* ]]; then
-    # Its agent is perhaps not there yet.
-    queue pcs --force -f "$NEW_CIB" "${@:2}"
+    # --force is needed, because a dry run has not installed the agent.
+    add_to_queue pcs --force -f "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:IPaddr2 && " $* " == *' nodad=true '* ]]; then
     queue_ipv6_vip "$NEW_CIB" "${@:2}"
   elif [[ ${5:-} == ocf:heartbeat:nfsserver ]]; then
     queue_nfs_server "$NEW_CIB" "${@:2}"
   else
-    queue pcs -f "$NEW_CIB" "${@:2}"
+    add_to_queue pcs -f "$NEW_CIB" "${@:2}"
   fi
 }
 
-# The Python that pcs runs with.
+# Runs the Python interpreter that pcs uses.
 run_python() { # OPTION...
   local interpreter
   read -ra interpreter < <(sed -n '1s/^#! *//p' "$(type -P pcs)")
@@ -43,10 +43,10 @@ run_one_by_one() { # NUMBER-OF-WORDS PROGRAM WORD...
   done
 }
 
-# 0.12 would rather have the condition of a rule in one argument, which 0.11 refuses.
-run_queued() {
+# grep hides harmless warnings. For example, pcs 0.12 prefers a rule in one argument, which pcs 0.11 rejects.
+run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Only plans with many commands have run_commands, which is faster.
+  # Only plans with many commands include run_commands, which is faster.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -55,7 +55,7 @@ run_queued() {
     { grep -vE 'node existence|^Warning: Agent|multiple arguments' || true; } | { tee -a "$log_file" || true; }
 }
 
-# Those that nobody has set. Pacemaker 3.0.2 has renamed that of fencing, and its checks fail on the old name.
+# Sets the properties that the administrator has not set. Since Pacemaker 3.0.2, stonith-enabled is fencing-enabled.
 set_properties() { # NAME=VALUE...
   local planned names name value version kept force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
@@ -68,7 +68,7 @@ set_properties() { # NAME=VALUE...
       if printf '%s\n' 3.0.2 "$version" | sort -VC; then planned=fencing-enabled=${planned#*=}; fi
     fi
     kept=
-    # Devices are of no use with fencing off, and data may depend on them.
+    # A plan that enables fencing overrides the existing setting, because data may depend on fencing.
     if [[ $keeps_properties == yes && $planned != *-enabled=true ]]; then
       for name in $names; do
         value=$(cluster_property "$name")
@@ -81,71 +81,74 @@ set_properties() { # NAME=VALUE...
       warn "The cluster keeps its setting $kept. The plan would set $planned."
     fi
   done
-  if ((${#set[@]} > 0)); then queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
+  if ((${#set[@]} > 0)); then add_to_queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# A change needs the file for its comparison, in a dry run too.
-on_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
+# A change edits the file even in a dry run, because the preview compares it with the cluster.
+edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
-# Newer releases of IPaddr2 take an address from a node whose link is down. What a link means is in the plan.
-leave_links_to_the_plan() { # FILE
+# Newer releases of IPaddr2 fail a VIP whose link is down. That is turned off, because the plan decides what a link
+# does.
+disable_link_status_check() { # FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
   if ((${#resources[@]} == 0)) || ! grep -q check_link_status "$agent" 2>/dev/null; then return 0; fi
   ids=$(IFS='|' && printf '%s' "${resources[*]%%/*}")
-  on_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
+  edit_cib_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
 }
 
-# Has an earlier run pushed it already? One push brings all or nothing, so anything else is an administrator's.
+# True if an earlier run has loaded this plan. A load is atomic, so other resources with the plan's IDs are an error.
 is_configured() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
-  if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(plan_sum)" ]]; then
+  if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(plan_checksum)" ]]; then
     die "The cluster already has some of the resources ${planned_ids[*]}, and this plan did not create them."
   fi
   say "The cluster already has this configuration."
 }
 
-plan_sum() {
+plan_checksum() {
   declare -f plan | cksum
 }
 
-check_new_configuration() { # FILE-AS-IT-WAS
+check_new_configuration() { # PREVIOUS-CONFIGURATION
   local moves
   if declare -F require_fencing >/dev/null; then require_fencing "$NEW_CIB"; fi
   die_unless_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
-  moves=$(planned_moves --xml-file "$NEW_CIB")
+  moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
-  # --config replaces the configuration: what somebody has changed since must not get lost.
+  # The load replaces the whole configuration, so it would overwrite a change that somebody has made in the meantime.
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
-  note pushed "$(plan_sum)"
+  write_state_file pushed "$(plan_checksum)"
 }
 
-# Left by a rollback.sh that was interrupted while it took the plan out.
-finish_removal() {
-  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(plan_sum)" ]] && in_maintenance; then note removing-plan; fi
+# Removes the rest of an earlier plan, such as one that an interrupted rollback.sh has left in the cluster.
+finish_plan_removal() {
+  if [[ -e $WORK_DIR/pushed && $(<"$WORK_DIR/pushed") != "$(plan_checksum)" ]] && in_maintenance; then
+    write_state_file removing-plan
+  fi
   if [[ ! -e $WORK_DIR/removing-plan ]]; then return 0; fi
   if ! in_maintenance; then
     die "rollback.sh was interrupted, and the cluster has left maintenance mode since. Run rollback.sh again first."
   fi
   say "The cluster is in maintenance mode and still has all or part of an earlier plan. That plan is removed first."
-  note holding-still
+  write_state_file holding-still
   find_earlier_elements
   remove_plan "$this_node"
-  forget pushed removing-plan
+  remove_state_files pushed removing-plan
 }
 
-look_at_cluster() { # FILE ["LEAVING-NODE... "]
+inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
   local key
-  read_cluster "$this_node"
+  read_cluster_status "$this_node"
   for key in "${!pacemaker[@]}"; do
     if [[ $key == 'node '* && " ${nodes[*]} ${2:-}" != *" ${key#node } "* ]]; then
       other_nodes+="${key#node } "
     fi
   done
   if [[ $changing == yes ]]; then
-    # As with the earlier plan, which has set them or not.
+    # This plan sets the properties only if the earlier plan did.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
@@ -156,55 +159,55 @@ look_at_cluster() { # FILE ["LEAVING-NODE... "]
   elif [[ -n $other_nodes ]]; then
     say "The cluster has other nodes (${other_nodes% }), so its properties are kept. Fencing, if on, needs a device."
     keeps_properties=all
-  elif ! made_here; then
+  elif ! is_our_cluster; then
     keeps_properties=yes
   fi
 }
 
-make_configuration() {
+build_configuration() {
   local node id
-  for_each_command plan queue_command
-  # Keepalived did not run there: nothing of the plan is to be there either.
+  for_each_command plan queue_plan_command
+  # Keepalived did not run on these nodes, so the plan's resources are banned from them.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
       if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
-      queue pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
+      add_to_queue pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
     done
   done
-  run_queued
-  leave_links_to_the_plan "$NEW_CIB"
-  if declare -F let_migrate_only_safely >/dev/null; then let_migrate_only_safely "$NEW_CIB"; fi
+  run_queued_commands
+  disable_link_status_check "$NEW_CIB"
+  if declare -F disable_unsafe_migration >/dev/null; then disable_unsafe_migration "$NEW_CIB"; fi
 }
 
 step_configure() {
   local before=$WORK_DIR/before.xml pushed=$NEW_CIB
   if [[ $changing == yes ]]; then
-    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else push_change; fi
+    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else apply_change; fi
     return 0
   fi
   if [[ $dry_run == no ]]; then
-    look
-    finish_removal
+    collect_node_facts
+    finish_plan_removal
     cibadmin --query --scope configuration >"$scratch/live.xml"
     if is_configured "$scratch/live.xml"; then return 0; fi
     mv "$scratch/live.xml" "$before"
-    # A rollback.sh that was interrupted has left it so.
+    # Maintenance mode is only accepted if an interrupted rollback.sh has left it on.
     if in_maintenance && [[ ! -e $WORK_DIR/holding-still ]]; then
       die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
     fi
-    look_at_cluster "$before"
+    inspect_existing_cluster "$before"
     cibadmin --query >"$NEW_CIB"
   fi
-  # Until the cutover Pacemaker must look at the addresses, and touch nothing.
+  # Until the cutover, maintenance mode keeps Pacemaker from starting or stopping the VIPs.
   run env CIB_file="$NEW_CIB" crm_attribute --type crm_config --name maintenance-mode --update true
-  make_configuration
+  build_configuration
   if [[ $dry_run == no ]]; then check_new_configuration "$before"; fi
-  if [[ $dry_run == no ]] && declare -F put_in_secrets >/dev/null; then
+  if [[ $dry_run == no ]] && declare -F insert_secrets >/dev/null; then
     pushed=$WORK_DIR/secret.xml
-    put_in_secrets "$NEW_CIB" "$pushed"
+    insert_secrets "$NEW_CIB" "$pushed"
   fi
   run cibadmin --replace --scope configuration --xml-file "$pushed"
-  forget holding-still secret.xml
-  settle
+  remove_state_files holding-still secret.xml
+  wait_until_idle
   say "The configuration is loaded, and the cluster is in maintenance mode. Keepalived still holds the VIPs."
 }

@@ -1,8 +1,8 @@
-# Processes that Keepalived's scripts have started. They are in the control group of its unit, and would die with it.
+# Daemons that Keepalived's scripts have started are in the control group of its unit, and would be killed with it.
 
-# Before SIGSTOP, which would suspend the daemons too. node_signal moves those that start later, just before SIGKILL.
-release_daemons() {
-  run on_each "${nodes[*]}" node_release_daemons "$KEEPALIVED_UNIT" ||
+# Runs before SIGSTOP, which would suspend the daemons too. node_signal_unit detaches later ones just before SIGKILL.
+detach_daemons() {
+  run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
 }
 
@@ -19,7 +19,7 @@ node_list_started_processes() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Keepalived also adopts orphans. Each script leads a process group, but no session.
+      # Keepalived also adopts orphans. A script differs from them in that it leads a process group but not a session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
@@ -27,12 +27,12 @@ node_list_started_processes() { # UNIT
 
 # Moves the daemons that Keepalived's scripts have started into a scope of their own, where signals to the unit do not
 # reach them. systemd moves them a moment after the call, and refuses the call if one of them has just ended.
-node_release_daemons() { # UNIT [resume]
+node_detach_daemons() { # UNIT [resume]
   local attempt pids previous=
   for attempt in {1..30}; do
     mapfile -t pids < <(node_list_started_processes "$1" | awk '$1 == "daemon" { print $2 }')
     if ((${#pids[@]} == 0)); then return 0; fi
-    # Checks start short-lived commands all the time. Only a process that was there before counts.
+    # Checks start short-lived commands all the time, so only a process that the previous attempt also saw counts.
     if ((attempt > 5)) && ! grep -qxF "$previous" < <(printf '%s\n' "${pids[@]}"); then return 0; fi
     previous=$(printf '%s\n' "${pids[@]}")
     busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager \

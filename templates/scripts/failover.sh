@@ -1,4 +1,3 @@
-# Would a failover work right now? These checks are read-only.
 hooks[more_checks]+=' check_failover check_node_health'
 
 # Asks Pacemaker's scheduler what it does if an active node fails. Its answer covers standby, bans, fail counts, failing
@@ -10,31 +9,31 @@ check_failover() {
     for group in "${moving_groups[@]}" $(declare -F list_groups_without_vip >/dev/null && list_groups_without_vip); do
       parts=${pacemaker["parts $group"]:-$group}
       if [[ ${pacemaker["runs ${parts%% *}"]:-} != "$node" ]]; then continue; fi
-      if declare -F note_only_node >/dev/null && note_only_node "$group" "$node"; then continue; fi
+      if declare -F report_single_node >/dev/null && report_single_node "$group" "$node"; then continue; fi
       for resource in $parts; do
-        # A line is `* Move RESOURCE ( lb1 -> lb2 )` or `* Start RESOURCE ( lb2 )`.
+        # crm_simulate prints lines such as `* Move RESOURCE ( lb1 -> lb2 )` and `* Start RESOURCE ( lb2 )`.
         target=$(awk -v id="$resource" '$2 ~ /^(Start|Move|Recover|Migrate)$/ && $3 == id && !/blocked/ {
           sub(/ *\).*/, ""); print $NF }' <<<"$actions")
         if [[ ${target:-$node} == "$node" ]]; then target= && break; fi
       done
-      judge "if $node fails, $group moves to $target" \
+      report_check "if $node fails, $group moves to $target" \
         "no failover: if $node fails, Pacemaker starts $resource on no other node (crm_simulate -sL --node-fail $node)" \
         test -n "$target"
     done
   done
   if [[ -n ${pacemaker[unmanaged]:-} ]] && ! in_maintenance; then
     for resource in "${planned_ids[@]}"; do
-      if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then bad "Pacemaker does not manage $resource"; fi
+      if [[ " ${pacemaker[unmanaged]} " == *" $resource "* ]]; then not_ok "Pacemaker does not manage $resource"; fi
     done
   fi
-  # The simulation assumes that the cluster keeps its quorum.
+  # The quorum is checked separately, because the simulation assumes that the cluster keeps it.
   if [[ $(cluster_property no-quorum-policy) != ignore ]] && corosync-quorumtool -s 2>/dev/null | awk '
     /^Total votes:/ { votes = $3 } /^Quorum:/ { needed = $2 } END { exit !(votes && votes <= needed) }'; then
-    bad "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
+    not_ok "no failover: the cluster loses its quorum if another node fails (corosync-quorumtool -s)"
   fi
 }
 
-# Finds what keeps a node from taking over although Pacemaker does not know of it.
+# Finds faults that Pacemaker does not detect but that would keep a node from taking over, such as a full disk.
 check_node_health() {
   local node resource line places
   for node in "${reachable_nodes[@]}"; do
@@ -45,7 +44,7 @@ check_node_health() {
       if [[ " ${plan[*]} " == *':kp2pcm:vmac '* && ${holders[$resource]:-} != "$node" ]]; then continue; fi
       places+=("${parameter_of["$resource ip"]} ${plan["place $resource $node"]%/*}")
     done
-    while read -r line; do bad "$node: $line"; done < <(on "$node" node_find_faults "${places[@]}" || echo 'no answer')
+    while read -r line; do not_ok "$node: $line"; done < <(on_node "$node" node_find_faults "${places[@]}" || echo 'no answer')
   done
 }
 

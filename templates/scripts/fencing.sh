@@ -1,9 +1,9 @@
-# Stops the step configure if the plan has fencing devices that the cluster would not use.
+# Stops the configure step if the plan has fencing devices but fencing stays off in the cluster.
 require_fencing() { # CIB-FILE
   local name
-  # The properties of a cluster that runs something else are not changed here.
+  # Fencing can still be off here, because the plan does not change the properties of a cluster with other resources.
   for name in stonith-enabled fencing-enabled; do
-    if plans_fencing && [[ $(CIB_file=$1 cluster_property "$name") == false ]]; then
+    if plan_has_fencing && [[ $(CIB_file=$1 cluster_property "$name") == false ]]; then
       die "The plan has fencing devices, but fencing is off in this cluster. The cluster has not been changed. Enable" \
         "fencing: pcs property set $name=true"
     fi

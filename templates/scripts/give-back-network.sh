@@ -1,8 +1,8 @@
-# What agents of kp2pcm have set up on the nodes and Keepalived has itself again after a rollback.
-hooks[before_return]+=' forget_agents'
-hooks[after_return]+=' accept_packets'
+# This part releases what the kp2pcm agents have set up on the nodes, because Keepalived manages it after a rollback.
+hooks[before_return]+=' release_agent_state'
+hooks[after_return]+=' remove_no_accept_rules'
 
-forget_agents() {
+release_agent_state() {
   local id word words interfaces='' fifos=()
   for id in "${planned_ids[@]}"; do
     case ${plan["agent $id"]:-} in
@@ -17,14 +17,13 @@ forget_agents() {
       ocf:heartbeat:Route) mark_route "$id" ;;
     esac
   done
-  run on_each "${reachable_nodes[*]}" node_forget_states "${fifos[@]}"
+  run on_nodes "${reachable_nodes[*]}" node_reset_notify_agents "${fifos[@]}"
   mapfile -t words < <(printf %s "$interfaces" | sort -u)
-  if ((${#words[@]} > 0)); then run on_each "${reachable_nodes[*]}" node_forget_vmacs "${words[@]}"; fi
+  if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_unmark_vmacs "${words[@]}"; fi
 }
 
-# The agents forget the state that the node is in, and what reads the FIFOs ends. Keepalived, which comes next, starts
-# from the beginning and has its own readers.
-node_forget_states() { # FIFO-RESOURCE...
+# Stops the FIFO readers and deletes the recorded VRRP states. Keepalived starts its own readers afterwards.
+node_reset_notify_agents() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi
@@ -32,26 +31,26 @@ node_forget_states() { # FIFO-RESOURCE...
   rm -rf /run/resource-agents/kp2pcm-notify
 }
 
-# Keepalived continues with an interface that it finds. Without the agent's mark a later migration takes it for
-# Keepalived's again.
-node_forget_vmacs() { # INTERFACE...
+# Keepalived reuses an existing VMAC interface. The agent's alias is removed, so that a later migration treats the
+# interface as Keepalived's.
+node_unmark_vmacs() { # INTERFACE...
   local interface
   for interface in "$@"; do
     if ip link show dev "$interface" >/dev/null 2>&1; then ip link set dev "$interface" alias ''; fi
   done
 }
 
-# Keepalived has rules of its own for no_accept and strict mode now.
-accept_packets() {
+# Keepalived now has its own firewall rules for no_accept and strict mode.
+remove_no_accept_rules() {
   local id
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} == ocf:kp2pcm:no-accept ]]; then
-      run on_each "${reachable_nodes[*]}" node_accept_again "$id"
+      run on_nodes "${reachable_nodes[*]}" node_stop_no_accept_agent "$id"
     fi
   done
 }
 
-node_accept_again() { # RESOURCE
+node_stop_no_accept_agent() { # RESOURCE
   local agent=/usr/lib/ocf/resource.d/kp2pcm/no-accept
   if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$1 "$agent" stop; fi
 }

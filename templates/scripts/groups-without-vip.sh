@@ -1,4 +1,4 @@
-# Groups that have no VIP, such as that of an instance which only runs notify scripts or writes to a FIFO.
+# This part checks groups without a VIP, such as that of an instance which only runs notify scripts or writes to a FIFO.
 hooks[place_checks]+=' check_groups_without_vip'
 
 list_groups_without_vip() {
@@ -19,7 +19,7 @@ check_groups_without_vip() {
       printf '%s\n' "${pacemaker["runs $id"]:-no node}"
     done | sort -u)
     if [[ $places == *[[:space:]]* ]]; then
-      bad "$group must run on exactly one node, but its resources run on: ${places//$'\n'/, }"
+      not_ok "$group must run on exactly one node, but its resources run on: ${places//$'\n'/, }"
     else
       ok "$group runs on $places"
     fi

@@ -16,7 +16,7 @@ import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
 import failover from './failover.sh?raw';
 import fencing from './fencing.sh?raw';
-import followed from './followed.sh?raw';
+import followDatabase from './follow-database.sh?raw';
 import giveBackNetwork from './give-back-network.sh?raw';
 import groupsWithoutVip from './groups-without-vip.sh?raw';
 import ipv4Vips from './ipv4-vips.sh?raw';
@@ -26,7 +26,7 @@ import leaveCluster from './leave-cluster.sh?raw';
 import mergePlans from './merge-plans.py?raw';
 import migrate from './migrate.sh?raw';
 import mounts from './mounts.sh?raw';
-import needs from './needs.sh?raw';
+import packages from './packages.sh?raw';
 import nfs from './nfs.sh?raw';
 import nfsCutover from './nfs-cutover.sh?raw';
 import nfsPreflight from './nfs-preflight.sh?raw';
@@ -34,7 +34,7 @@ import nfsRollback from './nfs-rollback.sh?raw';
 import nodeParameters from './node-parameters.sh?raw';
 import nodeState from './node-state.sh?raw';
 import nodes from './nodes.sh?raw';
-import notes from './notes.sh?raw';
+import stateFiles from './state-files.sh?raw';
 import pacemaker from './pacemaker.sh?raw';
 import placeholders from './placeholders.sh?raw';
 import plan from './plan.sh?raw';
@@ -46,7 +46,7 @@ import rollback from './rollback.sh?raw';
 import routes from './routes.sh?raw';
 import run from './run.sh?raw';
 import runCommands from './run-commands.py?raw';
-import save from './save.sh?raw';
+import createBackup from './create-backup.sh?raw';
 import secrets from './secrets.sh?raw';
 import services from './services.sh?raw';
 import tryScripts from './try-scripts.sh?raw';
@@ -54,12 +54,12 @@ import virtualInterfaces from './virtual-interfaces.sh?raw';
 import watcher from './watcher.sh?raw';
 import writeScripts from './write-scripts.sh?raw';
 
-/** A program in Python becomes a function of the scripts. */
-function inPython(name: string, program: string): string {
+/** Wraps a Python program in a shell function. */
+function wrapPythonProgram(name: string, program: string): string {
   return `${name}() {\n  run_python /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${program}END_OF_PYTHON\n}\n`;
 }
 
-/** The fixed parts of the scripts, each a file of shell functions that is taken as it is. */
+/** The fixed parts of the scripts. Each is a file of shell functions that is included unchanged. */
 export const scriptParts = {
   'address-lists': addressLists,
   addresses,
@@ -79,17 +79,17 @@ export const scriptParts = {
   daemons,
   failover,
   fencing,
-  followed,
+  'follow-database': followDatabase,
   'give-back-network': giveBackNetwork,
   'ipv4-vips': ipv4Vips,
   'groups-without-vip': groupsWithoutVip,
   'ipv6-vips': ipv6Vips,
   keepalived,
   'leave-cluster': leaveCluster,
-  'merge-plans': inPython('merge_plans', mergePlans),
+  'merge-plans': wrapPythonProgram('merge_plans', mergePlans),
   migrate,
   mounts,
-  needs,
+  packages,
   nfs,
   'nfs-cutover': nfsCutover,
   'nfs-preflight': nfsPreflight,
@@ -97,7 +97,7 @@ export const scriptParts = {
   'node-parameters': nodeParameters,
   'node-state': nodeState,
   nodes,
-  notes,
+  'state-files': stateFiles,
   pacemaker,
   placeholders,
   plan,
@@ -108,8 +108,8 @@ export const scriptParts = {
   rollback,
   routes,
   run,
-  'run-commands': inPython('run_commands', runCommands),
-  save,
+  'run-commands': wrapPythonProgram('run_commands', runCommands),
+  'create-backup': createBackup,
   secrets,
   services,
   'try-scripts': tryScripts,

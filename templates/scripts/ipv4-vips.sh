@@ -1,7 +1,7 @@
-hooks[place_checks]=${hooks[place_checks]/check_groups/check_silent_holders check_groups}
+hooks[place_checks]=${hooks[place_checks]/check_groups/check_vips_on_unreachable_nodes check_groups}
 
-# A node that does not answer may still hold VIPs, for example after it has lost its own address. ARP reveals that.
-check_silent_holders() {
+# An unreachable node may still hold VIPs, for example after it has lost its own address. An ARP probe detects that.
+check_vips_on_unreachable_nodes() {
   local group resource node interface answer
   if ((${#reachable_nodes[@]} == ${#nodes[@]})); then return 0; fi
   for group in "${moving_groups[@]}"; do
@@ -9,14 +9,14 @@ check_silent_holders() {
     node=${holders[$resource]:-}
     if [[ $node != +([! ]) || ${parameter_of["$resource ip"]} == *:* ]]; then continue; fi
     interface=${plan["place $resource $node"]%/*}
-    answer=$(on "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
+    answer=$(on_node "$node" arping -D -c 1 -w 1 -I "$interface" "${parameter_of["$resource ip"]}" 2>&1) || true
     if [[ $answer =~ reply\ from\ [0-9.]+\ \[([0-9A-Fa-f:]+)\] ]]; then
-      bad "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
+      not_ok "${plan["address $resource"]} is on more than one node: $node, and the one with the MAC address ${BASH_REMATCH[1]}"
     fi
   done
 }
 
-# The kernel deletes the secondary addresses of a network together with the primary one.
+# Without promote_secondaries, the kernel deletes the secondary addresses of a network together with the primary one.
 node_check_primary_vips() { # INTERFACE VIP...
   local primary vips
   if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi

@@ -1,9 +1,9 @@
-# IPv6 VIPs of ocf:heartbeat:IPaddr2, whose abilities depend on the release of resource-agents.
-hooks[more_needs]+=' check_ipv6_announcements'
+# This part handles IPv6 VIPs of ocf:heartbeat:IPaddr2, whose features depend on the release of resource-agents.
+hooks[preflight]+=' check_ipv6_announcements'
 
 check_ipv6_announcements() {
-  ask_each "${reachable_nodes[*]}" node_check_send_ua "${OCF_ROOT:-/usr/lib/ocf}"
-  tell_answers
+  query_nodes "${reachable_nodes[*]}" node_check_send_ua "${OCF_ROOT:-/usr/lib/ocf}"
+  report_findings
 }
 
 node_check_send_ua() { # OCF-ROOT
@@ -26,5 +26,5 @@ queue_ipv6_vip() { # FILE WORD...
       words+=("$word")
     fi
   done
-  queue pcs -f "$1" "${words[@]}"
+  add_to_queue pcs -f "$1" "${words[@]}"
 }

@@ -29,34 +29,34 @@ node_find_config_file() {
     sed -nE 's/^[A-Z_]+=.*(-f *|--use-file[= ])([^ "]+).*/\2/p' || true
 }
 
-# What it says of its configuration, each complaint once. Releases before 2.0.4 know no such test.
-node_test_keepalived() {
+# Prints each of Keepalived's complaints about its configuration once. Releases before 2.0.4 have no --config-test.
+node_test_keepalived_config() {
   local file
   file=$(node_find_config_file)
   { keepalived --config-test ${file:+--use-file="$file"} 2>&1 || true; } | sort -u
 }
 
-# It leaves its addresses up. `asleep`: only where a cutover has left it suspended. Awake it would consider the others
-# failed.
+# Kills Keepalived, which leaves its VIPs up. With `asleep`, only a Keepalived that an interrupted cutover left
+# suspended is killed. If it were resumed, it would consider its peers failed and take their VIPs.
 node_kill_keepalived() { # UNIT any|asleep
   local process
   process=$(systemctl show --property=MainPID "$1")
   if [[ $2 == any ]] || grep -qs '^State:.T' "/proc/${process#MainPID=}/status"; then
     node_forbid_restart "$1"
-    node_signal SIGKILL "$1"
-    node_wait_for_end "$1"
+    node_signal_unit SIGKILL "$1"
+    node_wait_until_stopped "$1"
   fi
   node_allow_restart "$1"
   node_restore_arp_ignore
 }
 
-node_signal() { # SIGNAL UNIT
-  if [[ $1 == SIGKILL ]] && declare -F node_release_daemons >/dev/null; then node_release_daemons "$2" resume || true; fi
+node_signal_unit() { # SIGNAL UNIT
+  if [[ $1 == SIGKILL ]] && declare -F node_detach_daemons >/dev/null; then node_detach_daemons "$2" resume || true; fi
   if systemctl is-active --quiet "$2"; then systemctl kill --signal="$1" "$2"; fi
 }
 
-# `activating` would be one that systemd starts again.
-node_wait_for_end() { # UNIT
+# The state `activating` does not count as stopped, because it means that systemd is restarting the unit.
+node_wait_until_stopped() { # UNIT
   for _ in {1..50}; do
     case $(systemctl show --property=ActiveState "$1") in ActiveState=inactive | ActiveState=failed) return 0 ;; esac
     sleep 0.1
@@ -65,21 +65,21 @@ node_wait_for_end() { # UNIT
   return 1
 }
 
-# Runs a function on each of these nodes. It prints a line and reads one, which comes when all nodes have printed
-# theirs, as often as said. If one does not in time, or prints `moved`, no line comes any more, and each has to undo
-# what it has done; the status is 2.
-at_once() { # TIMES "NODE..." FUNCTION ARGUMENT...
+# Runs a function on several nodes and synchronises them TIMES times. Each time, the function prints a line and waits
+# for a reply, which is sent when all nodes have printed theirs. If a node is late or prints `moved`, no reply is sent,
+# each function must undo its work, and the status is 2.
+run_in_lockstep() { # TIMES "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
-  mkfifo "$directory/said"
-  exec 7<>"$directory/said"
+  mkfifo "$directory/replies"
+  exec 7<>"$directory/replies"
   for node in $2; do
     mkfifo "$directory/to-$node"
     fifos+=("$directory/to-$node")
-    on_with_input "$directory/to-$node" "$node" "${@:3}" >&7 &
+    on_node_with_input "$directory/to-$node" "$node" "${@:3}" >&7 &
     pids+=("$!")
   done
-  # A node that has gone away keeps the line from no other one.
+  # With tee -p, a lost connection to one node does not keep the reply from the other nodes.
   exec 8> >(exec tee -p "${fifos[@]}" >/dev/null)
   for ((turn = 0; turn < $1; turn++)); do
     if ! timeout "$patience" head -n "${#pids[@]}" <&7 | { ! grep -qx moved; }; then
@@ -88,7 +88,7 @@ at_once() { # TIMES "NODE..." FUNCTION ARGUMENT...
       break
     fi
     echo go >&8
-    # All connections are open now. Less than the three seconds after which a node takes back what it has begun.
+    # Later rounds must time out sooner than the 3 s after which a node resumes Keepalived.
     patience=2
   done
   exec 7>&- 8>&-

@@ -1,20 +1,17 @@
-# The resources in the cluster, or in what the nodes have stored of it, with a space after each: the plan's, and
-# somebody else's.
-ours=
-others=
-# Nodes that are gone back without.
+own_resources='' foreign_resources=''
+# Lists the unreachable nodes that --without excludes from the rollback.
 left_out=
-# A node where Pacemaker runs, if there is one.
+# The cluster commands run on this node. The variable is empty if Pacemaker runs nowhere.
 control_node=
 cluster_choice=keep
 
-# One that runs the cluster, this one if possible, which says how it is: just after its start only after a moment.
+# Finds a node where Pacemaker answers, preferably this one. A Pacemaker that has just started gets 20 s to answer.
 find_control_node() {
   local node silent=''
   for node in "$this_node" "${reachable_nodes[@]}"; do
-    if [[ ${says["$node cluster-runs"]:-} != active || " $silent" == *" $node "* ]]; then continue; fi
+    if [[ ${facts["$node cluster-runs"]:-} != active || " $silent" == *" $node "* ]]; then continue; fi
     for _ in {1..20}; do
-      if ask_cluster "$node" 2>/dev/null; then
+      if try_read_cluster_status "$node" 2>/dev/null; then
         control_node=$node
         return 0
       fi
@@ -31,17 +28,17 @@ read_cluster_resources() {
   local node id listed=''
   find_earlier_elements
   if [[ -n $control_node ]]; then
-    listed=$(on "$control_node" cibadmin --query --scope resources | node_list_resources)
+    listed=$(on_node "$control_node" cibadmin --query --scope resources | node_list_resources)
   else
-    for node in "${reachable_nodes[@]}"; do listed+=" ${says["$node resource"]:-}"; done
+    for node in "${reachable_nodes[@]}"; do listed+=" ${facts["$node resource"]:-}"; done
   fi
   for id in $(xargs -n 1 <<<"$listed" | sort -u); do
-    if [[ " ${planned_ids[*]} $earlier " == *" $id "* ]]; then ours+="$id "; else others+="$id "; fi
+    if [[ " ${planned_ids[*]} $earlier_ids " == *" $id "* ]]; then own_resources+="$id "; else foreign_resources+="$id "; fi
   done
 }
 
-# A node that cannot be asked may have addresses, and would keep them while Keepalived has them too.
-check_left_out() {
+# An unreachable node may still hold VIPs, which would cause a split brain when Keepalived takes them.
+check_unreachable_nodes() {
   local node
   for node in "${nodes[@]}"; do
     if is_reachable "$node"; then continue; fi
@@ -56,47 +53,47 @@ check_left_out() {
   done
 }
 
-# A cluster is stopped or destroyed only if migrate.sh made it and nothing else runs in it.
+# A cluster is stopped or destroyed only if migrate.sh created it and it runs no other resources.
 choose_cluster_action() {
   if [[ -n ${option["destroy-cluster"]:-} ]]; then
     if [[ -n $left_out ]]; then
       die "The cluster cannot be destroyed without ${left_out% }, which would keep running it."
-    elif [[ -n $others ]]; then
-      die "This script does not destroy a cluster that runs other resources: ${others% }"
-    elif made_here; then
+    elif [[ -n $foreign_resources ]]; then
+      die "This script does not destroy a cluster that runs other resources: ${foreign_resources% }"
+    elif is_our_cluster; then
       cluster_choice=destroy
-    elif [[ " ${!says[*]} " == *' cluster '* ]]; then
+    elif [[ " ${!facts[*]} " == *' cluster '* ]]; then
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
-  elif [[ -z ${option["keep-cluster"]:-}$others && (-z $left_out || -z $control_node) ]] && made_here; then
-    # With a node left out it continues, so that the node learns of the end when it joins.
+  elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_our_cluster; then
+    # If a node is left out, the cluster keeps running, so that the node gets the new configuration when it rejoins.
     cluster_choice=stop
   fi
 }
 
-# As if each group ran where its score is best.
 assume_holders() {
   local resource node
   say "This dry run assumes that the nodes are in a cluster that migrate.sh created."
   for node in "${nodes[@]}"; do
-    assume_node "$node" offline
+    assume_node_state "$node" offline
     if [[ ,${option[without]:-}, == *",$node,"* ]]; then left_out+="$node " && continue; fi
     assume_reachable "${reachable_nodes[@]}" "$node"
-    assume_node "$node" online
+    assume_node_state "$node" online
   done
   control_node=${reachable_nodes[0]:-}
-  ours=${planned_ids[*]}
-  made_here() { :; }
+  own_resources=${planned_ids[*]}
+  is_our_cluster() { :; }
   choose_cluster_action
-  for resource in "${resources[@]}"; do assume_holder "$resource" "$(best_of "${plan["group $resource"]}")"; done
+  for resource in "${resources[@]}"; do assume_holder "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
 }
 
-# What people have added to the plan's groups, and constraints on them, go with the plan. Moves by hand always do.
-name_additions() {
+# Warns of resources and constraints that were added to the plan's groups by hand. Manual moves are not listed.
+report_manual_additions() {
   local added
-  if [[ -z $control_node || -z $earlier ]]; then return 0; fi
-  added=$(on "$control_node" cibadmin --query --xpath "$(node_xpath_of "$earlier")" 2>/dev/null | list_elements |
-    cut -d '"' -f 2 | sort -u | grep -vxFf <(tr ' ' '\n' <<<"$earlier") | grep -v ^cli- | xargs) || true
+  if [[ -z $control_node || -z $earlier_ids ]]; then return 0; fi
+  added=$(on_node "$control_node" cibadmin --query --xpath "$(node_build_removal_xpath "$earlier_ids")" 2>/dev/null |
+    list_cib_elements | cut -d '"' -f 2 | sort -u | grep -vxFf <(tr ' ' '\n' <<<"$earlier_ids") | grep -v ^cli- |
+    xargs) || true
   if [[ -z $added ]]; then
     return 0
   elif [[ $cluster_choice == stop ]]; then
@@ -106,48 +103,48 @@ name_additions() {
   fi
 }
 
-# Moves by hand would hold the groups when the cluster is used again. Those of other resources are not ours to end.
-end_moves() {
-  run on "$control_node" cibadmin --delete-all --force --xpath \
-    "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier \",concat(\" \",@rsc,\" \"))]"
+# Deletes the constraints of manual moves, which would pin the plan's groups if the cluster is used again.
+clear_manual_moves() {
+  run on_node "$control_node" cibadmin --delete-all --force --xpath \
+    "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier_ids \",concat(\" \",@rsc,\" \"))]"
 }
 
-# A cluster that stops in maintenance mode leaves the addresses up. The note tells that it is this script's, and to be
-# ended. A group that is just moving arrives first: half way it is nowhere. What somebody has started of Keepalived
-# while Pacemaker has the addresses ends.
-set_maintenance() {
+# Turns maintenance mode on, so that the VIPs stay up when the cluster stops. A moving group is allowed to arrive first.
+# A Keepalived that somebody has started beside Pacemaker is killed.
+freeze_cluster() {
   local node strays=asleep
-  if [[ -n $ours ]]; then
-    note holding-still
-    share_notes
+  if [[ -n $own_resources ]]; then
+    write_state_file holding-still
+    distribute_state
   fi
-  if [[ -n $control_node && -n $ours ]]; then
+  if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! in_maintenance; then
       strays=any
-      # Keepalived takes them home, while their placeholders still answer. Where that costs nothing they go there before.
-      if on "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
-        end_moves
+      # Keepalived will move the VIPs to their preferred nodes. If Pacemaker can do that without downtime, it does so
+      # now.
+      if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
+        clear_manual_moves
       fi
-      run on "$control_node" crm_resource --wait --timeout=30 || true
+      run on_node "$control_node" crm_resource --wait --timeout=30 || true
     fi
-    run on "$control_node" crm_attribute --type crm_config --name maintenance-mode --update true
-    # It also waits, in vain, for the start of what a probe has not found.
-    run on "$control_node" crm_resource --wait --timeout=30 || true
+    run on_node "$control_node" crm_attribute --type crm_config --name maintenance-mode --update true
+    # This wait can time out, because Pacemaker also waits for starts that maintenance mode blocks.
+    run on_node "$control_node" crm_resource --wait --timeout=30 || true
   fi
   for node in "${reachable_nodes[@]}"; do
-    if is_online "$node" || [[ -z $ours || " ${says["$node resource"]:-} " != *" ${ours%% *} "* ]]; then continue; fi
-    run on "$node" node_hold_still "$control_node" ||
+    if is_online "$node"; then continue; fi
+    if [[ -z $own_resources || " ${facts["$node resource"]:-} " != *" ${own_resources%% *} "* ]]; then continue; fi
+    run on_node "$node" node_store_maintenance_mode "$control_node" ||
       problem "The stored cluster configuration on $node could not be changed. The cluster no longer starts at boot" \
         "there. Run this script again before you start the cluster on that node."
   done
-  run on_each "${reachable_nodes[*]}" node_forget_agent_states '*'
-  run on_each "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
+  run on_nodes "${reachable_nodes[*]}" node_remove_agent_states '*'
+  run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
 }
 
-# A node with the plan that is not in the cluster would take the addresses when it starts alone, or has taken them. The
-# tools write the stored configuration as Pacemaker does, with a higher version, which the nodes agree on when they
-# start (tried on three nodes).
-node_hold_still() { # CONTROL-NODE
+# Sets maintenance mode in the stored CIB of a node that is outside the cluster, which would otherwise take the VIPs
+# when it starts alone. crm_attribute raises the CIB's version, so the nodes agree on this CIB when they start.
+node_store_maintenance_mode() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
     echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
     crm_attribute --type crm_config --name maintenance-mode --update true
@@ -161,44 +158,44 @@ node_hold_still() { # CONTROL-NODE
   fi
 }
 
-leave_cluster() {
+apply_cluster_action() {
   case $cluster_choice in
     keep)
-      if [[ -n $ours && -z $control_node ]]; then return 0; fi
-      if [[ -n $control_node && (-n $ours || -e $WORK_DIR/holding-still) ]]; then
+      if [[ -n $own_resources && -z $control_node ]]; then return 0; fi
+      if [[ -n $control_node && (-n $own_resources || -e $WORK_DIR/holding-still) ]]; then
         remove_plan "$control_node"
-        run on "$control_node" crm_attribute --type crm_config --name maintenance-mode --update false
+        run on_node "$control_node" crm_attribute --type crm_config --name maintenance-mode --update false
       fi
-      forget plan pushed removing-plan holding-still
+      remove_state_files plan pushed removing-plan holding-still
       say "The cluster keeps running without the VIPs. Its properties stay as they were set."
       ;;
     stop)
       # It fails when a node cannot be reached; the others must stop anyway.
       if [[ -n $control_node ]]; then
-        end_moves
-        run on "$control_node" pcs cluster stop --all ||
-          run on_each "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
+        clear_manual_moves
+        run on_node "$control_node" pcs cluster stop --all ||
+          run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
-      run on_each "${reachable_nodes[*]}" pcs cluster disable
-      # Where a part of the plan is gone, migrate.sh has to know whose maintenance mode it is.
-      if [[ -n $ours && ! -e $WORK_DIR/removing-plan ]]; then forget holding-still; fi
-      say "The cluster is stopped${ours:+, in maintenance mode}. To migrate again, run migrate.sh."
+      run on_nodes "${reachable_nodes[*]}" pcs cluster disable
+      # If the plan is partly removed, the state file stays to tell migrate.sh that the maintenance mode is ours.
+      if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
+      say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;
     destroy)
-      run on_each "${reachable_nodes[*]}" pcs cluster destroy
-      forget made-cluster making-cluster plan pushed removing-plan holding-still
+      run on_nodes "${reachable_nodes[*]}" pcs cluster destroy
+      remove_state_files made-cluster making-cluster plan pushed removing-plan holding-still
       say "The cluster has been destroyed."
       ;;
   esac
-  # In maintenance mode the process that runs the checks is not stopped. It ends without its folder.
-  if [[ $cluster_choice != keep ]]; then run on_each "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
+  # Pacemaker does not stop the watcher in maintenance mode. The watcher exits when its directory is removed.
+  if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
 }
 
-report_cluster() {
+report_remaining_work() {
   local node
-  note left-out "$left_out"
-  share_notes
-  run on_each "${reachable_nodes[*]}" node_end_earlier_notes "$WORK_DIR"
+  write_state_file left-out "$left_out"
+  distribute_state
+  run on_nodes "${reachable_nodes[*]}" node_retire_legacy_state "$WORK_DIR"
   for node in $left_out; do
     if [[ -n $control_node ]]; then
       warn "$node was left out. The cluster keeps running on the other nodes, so that $node gets the configuration" \
@@ -209,14 +206,13 @@ report_cluster() {
     fi
     warn "When $node is back, run this script again to restore Keepalived there."
   done
-  if [[ $cluster_choice == keep ]]; then
-    # They stay: what else the cluster runs may be on them by now, and its quorum depends on them.
-    for node in $(sort -u "$WORK_DIR/added-nodes" 2>/dev/null | xargs); do
-      say "migrate.sh added $node to the cluster, and it stays a member. To remove it, run on another node: pcs" \
-        "cluster node remove $node"
-    done
-  fi
-  if [[ $cluster_choice == keep && -n $ours && -z $control_node ]]; then
+  if [[ $cluster_choice != keep ]]; then return 0; fi
+  # Added nodes stay in the cluster, because other resources may run on them and the quorum depends on them.
+  for node in $(sort -u "$WORK_DIR/added-nodes" 2>/dev/null | xargs); do
+    say "migrate.sh added $node to the cluster, and it stays a member. To remove it, run on another node:" \
+      "pcs cluster node remove $node"
+  done
+  if [[ -n $own_resources && -z $control_node ]]; then
     die "The cluster is not running and still has the plan, in maintenance mode. To remove the plan, start the" \
       "cluster (pcs cluster start --all) and run this script again."
   fi

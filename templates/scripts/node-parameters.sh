@@ -1,11 +1,11 @@
-# Parameters that a resource has on one node alone, for which pcs has no command.
+# This part reads resource parameters that apply to one node only. The plan sets them in XML, because pcs cannot.
 
-note_node_parameters() { # XML
+record_node_parameters() { # XML
   local of_node='^<primitive id="([^"]*)".* attribute="#uname".* value="([^"]*)"/></rule>(.*)'
   if [[ ! $1 =~ $of_node ]]; then return 0; fi
   local resource=${BASH_REMATCH[1]} node=${BASH_REMATCH[2]} rest=${BASH_REMATCH[3]}
   while [[ $rest =~ \ name=\"([^\"]*)\"\ value=\"([^\"]*)\"(.*) ]]; do
-    note_parameter "$resource" "${BASH_REMATCH[1]}@$node" "${BASH_REMATCH[2]}"
+    set_parameter "$resource" "${BASH_REMATCH[1]}@$node" "${BASH_REMATCH[2]}"
     rest=${BASH_REMATCH[3]}
   done
 }

@@ -1,35 +1,35 @@
-# What there is and where, asked of all nodes at once. By `NODE NAME`: ActiveState, UnitFileState and starter of
-# Keepalived; cluster, cluster-runs, cluster-boot, member, address, resource and marks of its cluster; cloud-init.
-# `NODE has ADDRESS`: its places there, as eth0/24. `all`: the lines as they came.
-declare -A says=()
-# By address: the nodes that have it, and those with a placeholder.
+# `facts` holds what the nodes have reported, under the key `NODE NAME`. ActiveState, UnitFileState and starter describe
+# Keepalived's unit. cluster, cluster-runs, cluster-boot, member, address, resource and marks describe the node's
+# cluster. `NODE has VIP` lists the VIP's interfaces and prefixes there, as eth0/24. `all` is the raw output.
+declare -A facts=()
+# These map each VIP to the nodes that hold it, and to the nodes that have a placeholder for it on lo.
 declare -A holders=() placeholders=()
 
-look() {
+collect_node_facts() {
   local node name value place resource
-  ask_each "${reachable_nodes[*]}" node_look "$KEEPALIVED_UNIT" "${keys[@]}"
-  says=() holders=() placeholders=()
-  says[all]=$said
+  query_nodes "${reachable_nodes[*]}" node_print_facts "$KEEPALIVED_UNIT" "${vip_keys[@]}"
+  facts=() holders=() placeholders=()
+  facts[all]=$node_output
   while read -r node name value place; do
     resource=${plan["resource $value $node"]:-}
     if [[ $name != address-of ]]; then
-      says["$node $name"]+=${says["$node $name"]:+ }$value${place:+ $place}
+      facts["$node $name"]+=${facts["$node $name"]:+ }$value${place:+ $place}
     elif [[ -z $resource ]]; then
       continue
     elif [[ $value != *%* && $place == lo' '* ]]; then
       placeholders[$resource]+=${placeholders[$resource]:+ }$node
     else
-      if [[ -z ${says["$node has $resource"]:-} ]]; then holders[$resource]+=${holders[$resource]:+ }$node; fi
-      says["$node has $resource"]+=${says["$node has $resource"]:+ }${place/ //}
+      if [[ -z ${facts["$node has $resource"]:-} ]]; then holders[$resource]+=${holders[$resource]:+ }$node; fi
+      facts["$node has $resource"]+=${facts["$node has $resource"]:+ }${place/ //}
     fi
-  done <<<"$said"
+  done <<<"$node_output"
 }
 
-assume_holder() { holders[$1]=$2 says["$2 has $1"]=${plan["place $1 $2"]}; } # ADDRESS NODE
+assume_holder() { holders[$1]=$2 facts["$2 has $1"]=${plan["place $1 $2"]}; } # VIP NODE
 
-# One line `KEY INTERFACE PREFIX-LENGTH` for each of these addresses that is up.
+# Prints a line `KEY INTERFACE PREFIX-LENGTH` for each of these addresses that is up on this node.
 node_find_addresses() { # KEY...
-  # With a peer the length is the peer's: `inet 192.0.2.10 peer 192.0.2.11/32`.
+  # For an address with a peer, ip prints the prefix length after the peer: `inet 192.0.2.10 peer 192.0.2.11/32`.
   { printf '%s\n' "$@" && ip -o addr show; } | awk '
     NF == 1 { wanted[$1]; next }
     { split($4, address, "/"); split($5 == "peer" ? $6 : $4, place, "/") }
@@ -37,11 +37,11 @@ node_find_addresses() { # KEY...
     address[1] "%" $2 in wanted { print address[1] "%" $2, $2, place[2] }'
 }
 
-node_look() { # KEEPALIVED-UNIT KEY...
+node_print_facts() { # KEEPALIVED-UNIT KEY...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
-  # A target would start Keepalived only while it is enabled, another unit always. Pacemaker's unit takes Corosync's
-  # along.
+  # A target starts Keepalived only while Keepalived is enabled, so only other units count as a `starter`. Corosync's
+  # unit need not be queried, because Pacemaker's unit starts it.
   {
     systemctl show --property=ActiveState,UnitFileState,WantedBy,RequiredBy,BoundBy,TriggeredBy "$1"
     systemctl show --property=ActiveState,UnitFileState pacemaker.service |
@@ -50,7 +50,7 @@ node_look() { # KEEPALIVED-UNIT KEY...
     $1 ~ /State$|^cluster-/ { print $1, $2; next }
     { for (at = 2; at <= NF; at++) if ($at ~ /\./ && $at !~ /\.target$/) print "starter", $at }'
   if [[ -e $cib ]]; then node_list_resources <"$cib" | sed 's/^/resource /'; fi
-  # Where it is in the user data, as with Proxmox, only the head of the file that it has written tells.
+  # If manage_etc_hosts is set in the user data, as on Proxmox, only the header of /etc/hosts reveals it.
   if [[ ! -e /etc/cloud/cloud-init.disabled ]] &&
     grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
@@ -73,16 +73,16 @@ node_list_resources() {
 }
 
 runs_keepalived() { # NODE
-  [[ ${says["$1 ActiveState"]:-} == @(active|activating|reloading) ]]
+  [[ ${facts["$1 ActiveState"]:-} == @(active|activating|reloading) ]]
 }
 
-# migrate.sh notes name and token before pcs sets a cluster up, then its key. Any other is an administrator's.
-made_here() {
+# True if migrate.sh created this cluster. It records the name and token before the setup, and the authkey's hash after.
+is_our_cluster() {
   local noted node file=$WORK_DIR/made-cluster
   if [[ ! -e $file ]]; then file=$WORK_DIR/making-cluster; fi
   if [[ ! -e $file ]]; then return 1; fi
   noted=$(<"$file")
   for node in "${reachable_nodes[@]}"; do
-    if [[ -n $noted && -n ${says["$node marks"]:-} && " ${says["$node marks"]} " != *" $noted "* ]]; then return 1; fi
+    if [[ -n $noted && -n ${facts["$node marks"]:-} && " ${facts["$node marks"]} " != *" $noted "* ]]; then return 1; fi
   done
 }

@@ -1,6 +1,6 @@
-# How the scripts reach the nodes. Functions whose names begin with node_ run on a node; all others run here.
+# This part runs commands on the nodes. Functions named node_* run on a node. All others run where the script started.
 
-this_node='' reachable_nodes=() said=''
+this_node='' reachable_nodes=() node_output=''
 
 find_this_node() {
   local node address
@@ -16,9 +16,9 @@ find_this_node() {
 find_reachable_nodes() {
   local node
   reachable_nodes=()
-  said=$(on_each "${nodes[*]}" echo) || true
+  node_output=$(on_nodes "${nodes[*]}" echo) || true
   for node in "${nodes[@]}"; do
-    if [[ $'\n'$said == *$'\n'"$node "* ]]; then
+    if [[ $'\n'$node_output == *$'\n'"$node "* ]]; then
       reachable_nodes+=("$node")
     else
       warn "$node cannot be reached with: $KP_SSH $node"
@@ -26,68 +26,68 @@ find_reachable_nodes() {
   done
 }
 
-# shellcheck disable=SC2120 # migrate.sh names none
+# shellcheck disable=SC2120 # migrate.sh passes no arguments
 assume_reachable() { reachable_nodes=("$@"); } # NODE...
 
 is_reachable() { # NODE
   [[ " ${reachable_nodes[*]} " == *" $1 "* ]]
 }
 
-# Once, at the end of the script: for each command it would take longer than the command.
+# Saves the source of the node_* functions once, because collecting it for each command would be slow.
 collect_node_functions() {
   local names
   mapfile -t names < <(compgen -A function node_)
   node_functions=$(declare -f "${names[@]}")
 }
 
-# By standard input, so that no login shell takes a value apart and nothing shows in a list of processes.
-on() { # NODE COMMAND...
-  on_with_input /dev/null "$@"
+# Sends the command on standard input, so that no login shell splits its arguments and ps does not show them.
+on_node() { # NODE COMMAND...
+  on_node_with_input /dev/null "$@"
 }
 
-# What a .bashrc says on another node comes before the line `begin`.
-on_with_input() { # FILE NODE COMMAND...
+# The marker line `begin` separates the command's output from anything that the remote .bashrc prints.
+on_node_with_input() { # FILE NODE COMMAND...
   if [[ $2 == "$this_node" ]]; then
-    program_for_node '{' "$@" | bash --norc -s
+    print_remote_program '{' "$@" | bash --norc -s
   else
-    { echo '((EUID == 0)) || exec sudo -n bash --norc -s' && program_for_node '{ echo; echo begin' "$@"; } |
+    { echo '((EUID == 0)) || exec sudo -n bash --norc -s' && print_remote_program '{ echo; echo begin' "$@"; } |
       $KP_SSH "$2" bash --norc -s | sed -u '0,/^begin$/d'
   fi
 }
 
-# In braces, so that nothing runs if the connection breaks before all has arrived. bash reads a program from a pipe byte
-# by byte, which takes longer than most commands: head reads it at once, and no more.
-program_for_node() { # BEGIN FILE NODE COMMAND...
+# The program is enclosed in braces, so that nothing runs if the connection breaks before all of it has arrived. The
+# node reads it with head, because bash reads a pipe byte by byte, which is slow.
+print_remote_program() { # BEGIN FILE NODE COMMAND...
   local program
-  # shellcheck disable=SC2016 # PATH is the node's
+  # shellcheck disable=SC2016 # the node expands PATH
   printf -v program '%s\n' "$1" 'export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin' 'umask 022' \
-    'set -euo pipefail' "$node_functions" "this_node=$3" "$(quoted "${@:4}")" 'exit; }'
-  # shellcheck disable=SC2016 # the node runs it
+    'set -euo pipefail' "$node_functions" "this_node=$3" "$(quote_words "${@:4}")" 'exit; }'
+  # shellcheck disable=SC2016 # the node expands this command
   printf 'eval "$(head -c %d)"\n%s' "${#program}" "$program"
   cat "$2"
 }
 
-# At once, with the node's name before each line that it says. False if it failed on one: of a pipeline in the
-# background bash forgets that, and so it is in a shell of its own.
-on_each() { # "NODE NODE..." COMMAND...
+# Runs a command on several nodes in parallel, and prefixes each line of output with the node's name. Fails if it fails
+# on any node. Each pipeline runs in a subshell, because bash loses the status of a background pipeline.
+on_nodes() { # "NODE NODE..." COMMAND...
   local node pid status=0 pids=()
   for node in $1; do
-    (on "$node" "${@:2}" | sed -u "s/^/$node /") &
+    (on_node "$node" "${@:2}" | sed -u "s/^/$node /") &
     pids+=("$!")
   done
   for pid in "${pids[@]}"; do wait "$pid" || status=1; done
   return "$status"
 }
 
-# What they say, by node, in `said`.
-ask_each() { # "NODE NODE..." COMMAND...
-  if ! said=$(on_each "$@" | sort -sk 1,1); then die "Not all of these nodes answered: $1. See above."; fi
+# Runs a command on several nodes, and stores the output in node_output, sorted by node.
+query_nodes() { # "NODE NODE..." COMMAND...
+  if ! node_output=$(on_nodes "$@" | sort -sk 1,1); then die "Not all of these nodes answered: $1. See above."; fi
 }
 
-# Answers `NODE problem|warn|say TEXT`.
-tell_answers() {
+# Prints the lines of node_output that have the form `NODE problem|warn|say TEXT`.
+report_findings() {
   local node kind text
   while read -r node kind text; do
     case $kind in problem | warn | say) "$kind" "$node: $text" ;; esac
-  done <<<"$said"
+  done <<<"$node_output"
 }

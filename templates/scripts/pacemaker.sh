@@ -1,6 +1,6 @@
-settle() {
+wait_until_idle() {
   if [[ $dry_run == yes ]]; then return 0; fi
-  # As crm_resource --wait, which looks only every two seconds.
+  # This loop does the job of crm_resource --wait, which polls only every two seconds.
   for _ in {1..400}; do
     if [[ ! $(crm_simulate --simulate --live-check 2>&1) =~ (Resource|Cluster)' action: ' ]]; then return 0; fi
     sleep 0.2
@@ -9,40 +9,40 @@ settle() {
 }
 
 cluster_property() { # NAME
-  on "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
+  on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
-# crm_verify also fails if it only warns, of the old name of a property for example. Its last line tells the two apart:
-# `Warnings found` up to Pacemaker 2, `(with warnings)` in 3.0.0, `may need attention` since 3.0.2.
-is_valid() { # --live-check, or --xml-file FILE
+# crm_verify also fails on mere warnings, such as a deprecated property name. Its last line then contains `Warnings
+# found` (up to Pacemaker 2), `(with warnings)` (3.0.0) or `may need attention` (since 3.0.2).
+is_cib_valid() { # --live-check, or --xml-file FILE
   complaints=$(crm_verify -V "$@" 2>&1) || [[ ${complaints##*$'\n'} == *@([Ww]arnings|need attention)* ]]
 }
 
-die_unless_valid() { is_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
+die_unless_valid() { is_cib_valid --xml-file "$1" || die "$2"$'\n'"$complaints"; } # FILE SENTENCE
 
 in_maintenance() {
   [[ $(cluster_property maintenance-mode) == true ]]
 }
 
-# `runs RESOURCE`: nodes; `parts GROUP`: resources; `attribute NODE NAME`; `node NODE`: online, offline, standby or
-# maintenance; `quorum`; `failure`; `unmanaged`: resources; `remembered`: resources that are gone and of which Pacemaker
-# still knows that they run.
+# The table `pacemaker` holds the cluster's status. `runs RESOURCE` lists nodes, and `parts GROUP` lists resources.
+# `node NODE` is online, offline, standby or maintenance. `remembered` lists deleted resources that Pacemaker still
+# considers running. The other keys are `attribute NODE NAME`, `quorum`, `failure` and `unmanaged`.
 declare -A pacemaker=()
 
-read_cluster() { # NODE
-  ask_cluster "$1" || die "Pacemaker on $1 does not report the status of the cluster."
+read_cluster_status() { # NODE
+  try_read_cluster_status "$1" || die "Pacemaker on $1 does not report the status of the cluster."
 }
 
-ask_cluster() { # NODE
-  local key value said
-  said=$(on "$1" node_cluster_status) || return 1
+try_read_cluster_status() { # NODE
+  local key value node_output
+  node_output=$(on_node "$1" node_print_cluster_status) || return 1
   pacemaker=()
   while IFS=$'\t' read -r key value; do
     if [[ -n $key ]]; then pacemaker[$key]+=${pacemaker[$key]:+ }$value; fi
-  done <<<"$said"
+  done <<<"$node_output"
 }
 
-node_cluster_status() {
+node_print_cluster_status() {
   crm_mon -1 -r -A --output-as=xml | awk '
     function value(name) {
       return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""
@@ -62,7 +62,7 @@ node_cluster_status() {
     /<\/resource>/ { id = "" }
     /<node name=/ { node = value("name") }
     /<node name=/ && id != "" { print "runs " id "\t" node }
-    # A node that is away says what it has when it returns.
+    # Offline nodes are skipped, because Pacemaker probes them again when they rejoin.
     /<node name=/ && id != "" && gone && online[node] { print "remembered\t" id }
     /<node name=/ && / online=/ {
       online[node] = / online="true"/
@@ -72,27 +72,27 @@ node_cluster_status() {
     /<attribute name=/ { print "attribute " node " " value("name") "\t" value("value") }'
 }
 
-assume_node() { pacemaker["node $1"]=$2; } # NODE online|offline
+assume_node_state() { pacemaker["node $1"]=$2; } # NODE online|offline
 
 is_online() { # NODE
   [[ ${pacemaker["node $1"]:-offline} != offline ]]
 }
 
-all_online() {
+are_all_nodes_online() {
   local node
-  ask_cluster "$this_node" 2>/dev/null || return 1
+  try_read_cluster_status "$this_node" 2>/dev/null || return 1
   for node in "${nodes[@]}"; do is_online "$node" || return 1; done
 }
 
-planned_moves() { # --live-check, or --xml-file FILE
-  local said
-  if ! said=$(crm_simulate --simulate "$@"); then
+list_pending_moves() { # --live-check, or --xml-file FILE
+  local simulation
+  if ! simulation=$(crm_simulate --simulate "$@"); then
     echo " * Unknown: crm_simulate has failed"
     return 0
   fi
-  grep -E '^ *\* (Move|Stop|Restart|Recover|Migrate|Promote|Demote|Fence) ' <<<"$said" || true
+  grep -E '^ *\* (Move|Stop|Restart|Recover|Migrate|Promote|Demote|Fence) ' <<<"$simulation" || true
 }
 
-plans_fencing() {
+plan_has_fencing() {
   [[ ${plan["property stonith-enabled"]:-${plan["property fencing-enabled"]:-true}} != false ]]
 }

@@ -1,12 +1,11 @@
-# Placeholders: an address as ADDRESS/32 on lo answers while nobody else holds it (docs/facts.md has the reasons). One
-# that counts on its interface alone has none: on lo a link-local one gets no answer, and one that lives there could not
-# be told from it.
+# A placeholder is a copy of a VIP on lo, which serves clients while no node holds the VIP itself. A VIP that is
+# identified with its interface gets none: a link-local address does not work on lo, and a VIP on lo is already there.
 
-# Keepalived would take the addresses off when it starts, and add them when it is master: so their return can be seen.
-node_make_room() { # KEY INTERFACE/LENGTH...
+# Replaces VIPs with placeholders. Keepalived would remove the VIPs at its start, and adds them again as MASTER.
+node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
-  # Of several addresses there some may be silent on purpose: those of an LVS director, on a real server.
+  # arp_ignore is left alone if lo has other addresses, because a real server of LVS must not answer ARP for those.
   if [[ -z $(ip -o -4 addr show dev lo | awk '$4 !~ /^127/') ]]; then
     for interface in all $(node_find_addresses "$@" | awk '$2 != "lo" { print $2 }'); do
       node_set_arp_ignore 0 "$interface"
@@ -18,14 +17,14 @@ node_make_room() { # KEY INTERFACE/LENGTH...
     echo "# $address" >>/run/kp2pcm.undo
     if [[ -z $(ip -o addr show dev lo to "$address") ]]; then ip addr add "$address/$length" dev lo; fi
   done
-  for address in "${addresses[@]}"; do node_hold_network "$address"; done
+  for address in "${addresses[@]}"; do node_keep_network_route "$address"; done
   while (($# > 0)); do
     node_remove_address "${1%%\%*}" "$2"
     shift 2
   done
 }
 
-# With arp_ignore an interface does not answer for an address on lo.
+# While arp_ignore is set, an interface does not answer ARP requests for an address on lo.
 node_set_arp_ignore() { # VALUE INTERFACE
   local file=/proc/sys/net/ipv4/conf/$2/arp_ignore
   if [[ $(<"$file") == "$1" ]]; then return 0; fi
@@ -33,11 +32,10 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# The last address of a network that leaves an interface takes the way to that network along, and its hosts would hear
-# nothing from a placeholder: so there is one more route, behind all others. An interface without any IPv4 address loses
-# every route, and gets one meanwhile: each node its own, since it would not listen to another one with the same.
-# Elsewhere that would do harm: Keepalived sends from the first that it finds.
-node_hold_network() { # ADDRESS
+# Removing the last address of a network also removes its route, so a low-priority route is added for the placeholder's
+# replies. An interface that would lose its last IPv4 address, and with it all routes, gets a temporary address that is
+# unique to the node. Other interfaces get none, because Keepalived might send its adverts from it.
+node_keep_network_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
   spare=$(uname -n | cksum | awk '{ printf "169.254.%d.%d/32", $1 / 256 % 254 + 1, $1 % 256 }')
@@ -45,7 +43,7 @@ node_hold_network() { # ADDRESS
     network=$(ip "$version" route show exact "$place" dev "$interface" proto kernel | awk 'NR == 1 { print $1 }')
     if [[ -z $network ]]; then continue; fi
     if [[ $version == -4 ]] &&
-      ! grep -qvwFf <(node_placeholders) <<<"$(ip -o -4 addr show dev "$interface")"; then
+      ! grep -qvwFf <(node_list_placeholders) <<<"$(ip -o -4 addr show dev "$interface")"; then
       echo "ip addr del $spare dev $interface" >>/run/kp2pcm.undo
       ip addr replace "$spare" dev "$interface" scope host
     fi
@@ -54,19 +52,19 @@ node_hold_network() { # ADDRESS
   done
 }
 
-node_placeholders() {
+node_list_placeholders() {
   sed -n 's/^# //p' /run/kp2pcm.undo
 }
 
-# And what else has been changed for placeholders, once none is left.
+# Once the last placeholder is gone, undoes the changes to arp_ignore, routes and temporary addresses.
 node_restore_arp_ignore() {
-  if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_placeholders) <<<"$(ip -o addr show dev lo)"; then return 0; fi
-  # An interface may be gone.
+  if [[ ! -e /run/kp2pcm.undo ]] || grep -qwFf <(node_list_placeholders) <<<"$(ip -o addr show dev lo)"; then return 0; fi
+  # Errors are ignored, because an interface may no longer exist.
   tac /run/kp2pcm.undo | bash --norc 2>/dev/null || true
   rm /run/kp2pcm.undo
 }
 
-node_release() { # ADDRESS...
+node_remove_placeholders() { # ADDRESS...
   local address
   for address in "$@"; do
     if [[ $address == *:* ]]; then node_remove_address "$address" lo/128; else node_remove_address "$address" lo/32; fi
@@ -74,8 +72,8 @@ node_release() { # ADDRESS...
   node_restore_arp_ignore
 }
 
-# Needs look before. `taken`: those whose address somebody has again; `elsewhere`: another node; or `all`.
-release_placeholders() { # taken|elsewhere|all
+# Removes the placeholders of VIPs that any node (`taken`) or another node (`elsewhere`) holds according to `holders`.
+remove_placeholders() { # taken|elsewhere|all
   local resource node held
   local -A released=()
   for resource in "${resources[@]}"; do
@@ -85,11 +83,11 @@ release_placeholders() { # taken|elsewhere|all
       released[$node]+="${parameter_of["$resource ip"]} "
     done
   done
-  # shellcheck disable=SC2086 # addresses
-  for node in "${!released[@]}"; do run on "$node" node_release ${released[$node]}; done
+  # shellcheck disable=SC2086 # one word for each address
+  for node in "${!released[@]}"; do run on_node "$node" node_remove_placeholders ${released[$node]}; done
 }
 
-# Without promote_secondaries the first address of a network would take the others along.
+# promote_secondaries is set meanwhile, because deleting the first address of a network would delete the others too.
 node_remove_address() { # ADDRESS INTERFACE/LENGTH
   local promoted words=() interface=${2%/*}
   read -ra words < <(ip -o addr show dev "$interface" to "$1" | awk -v bits="${2#*/}" '

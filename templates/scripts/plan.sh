@@ -1,37 +1,39 @@
-# What the plan has, read from its own commands: pcs and cibadmin are functions of this script while it speaks.
+# This part learns the plan by running plan() with pcs and cibadmin replaced by functions that record their arguments.
 
-# An ADDRESS is one of `resources` or `former`. Lists are words.
-#   agent ID, group ID, property NAME; avoids ID NODE: yes
-#   members GROUP: its ADDRESSes; score GROUP NODE; stays GROUP: yes if it does not go back; delay GROUP: seconds
-#   address ADDRESS: how it is shown; place ADDRESS NODE: as eth0/24; key ADDRESS NODE: what it is looked up by
-#   resource KEY NODE: the ADDRESS; noted NODE IP PLACE: yes if a plan has put it there. Nothing else is ever removed.
-#   watched: attributes and services that the places of groups depend on. Of each, tracker ITEM: its resource;
-#     bad ITEM: the value that speaks against a node; needed ITEM: the groups that cannot run without it
-#   properties: their names; other_ids: of alerts and fencing levels; debian, fedora: packages
-#   checked_units, notified_units: those that replace checks, or notify scripts; balancers: nodes; balanced_by
+# The table `plan` has the keys below. A VIP is an entry of `resources` or `former_vips`. Lists are separated by spaces.
+#   agent ID, group ID, property NAME, score GROUP NODE: as in the pcs commands. avoids ID NODE: yes for a ban.
+#   members GROUP: its VIPs. stays GROUP: yes if it does not fail back. delay GROUP: its preempt_delay in seconds.
+#   address VIP: its name in messages. place VIP NODE: its interface and prefix, as eth0/24. key VIP NODE: its lookup
+# key.
+#   resource KEY NODE: the VIP. noted NODE IP PLACE: yes if a plan put the address there, so that it may be removed.
+#   watched: the attributes and services that decide where groups run. tracker ITEM: the resource behind such an item.
+#   bad ITEM: the value that means failure. needed ITEM: the groups that cannot run without the item.
+#   properties: their names. other_ids: the IDs of alerts and fencing levels. debian, fedora: the packages to install.
+#   checked_units, notified_units: units that replace checks or notify scripts. balancers, balanced_by: see
+# balances_load.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# By `ID NAME` and `ID NAME@NODE`; and by ADDRESS the kind of interface that it leaves.
+# parameter_of has the keys `ID NAME` and `ID NAME@NODE`. leaving maps a VIP to the kind of interface that it leaves.
 declare -A parameter_of=() leaving=()
-# Ids of all resources; of addresses that move; of their groups; addresses of earlier plans alone; the keys of both.
-planned_ids=() resources=() moving_groups=() former=() keys=()
-# From the page above. READ_AS: the release that it was read as, the first that reads alike, the next that does not.
+# These list all resource IDs, the plan's VIPs, their groups, the VIPs of earlier plans only, and the keys of all VIPs.
+planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
+# declare_needs fills these. READ_AS has the plan's Keepalived release and the range of releases that parse alike.
 READ_AS=() needed_files=() requirements=() secrets=()
 
-read_as() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
-# on NODE to run|read|look FILE [as USER [GROUP]]
+parsed_as_keepalived() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
+# The arguments are: on NODE to run|read|look FILE [as USER [GROUP]]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }
-requires() { requirements+=("$@"); }     # PROGRAM|AGENT...
-debian_has() { plan[debian]+=" $*"; }    # PACKAGE...
-fedora_has() { plan[fedora]+=" $*"; }    # PACKAGE...
-returns_after() { plan["delay $1"]=$2; } # GROUP SECONDS
+needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
+needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
+needs_fedora_packages() { plan[fedora]+=" $*"; } # PACKAGE...
+delays_failback() { plan["delay $1"]=$2; }       # GROUP SECONDS
 replaces_checks() { plan[checked_units]=$*; }
 replaces_notify_scripts() { plan[notified_units]=$*; }
-leaves() { leaving[$1]=$2; }                                # ADDRESS-RESOURCE vmac|ipvlan
-secret() { secrets+=("$@"); }                               # PLACEHOLDER file|environment SOURCE
-balances() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
+leaves_interface() { leaving[$1]=$2; }                           # VIP vmac|ipvlan
+needs_secret() { secrets+=("$@"); }                              # PLACEHOLDER file|environment SOURCE
+balances_load() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
 
-watches() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
+tracks_health() { # ATTRIBUTE-OR-SERVICE RESOURCE BAD-VALUE GROUP...
   plan[watched]+=" $1"
   plan["tracker $1"]=$2
   plan["bad $1"]=$3
@@ -45,12 +47,12 @@ for_each_command() { # FUNCTION-OF-THE-PLAN FUNCTION
 }
 
 read_plan() {
-  needs
-  for_each_command plan note_command
-  note_addresses
+  declare_needs
+  for_each_command plan record_plan_command
+  register_plan_vips
 }
 
-note_command() { # PROGRAM WORD...
+record_plan_command() { # PROGRAM WORD...
   local word id=${4:-}
   case "$2 $3" in
     'property set')
@@ -80,22 +82,22 @@ note_command() { # PROGRAM WORD...
       ;;
     'stonith level') plan[other_ids]+=${plan[other_ids]:+ }fl-$6-$5 ;;
     'alert create') plan[other_ids]+=${plan[other_ids]:+ }${5#id=} ;;
-    '--modify --scope') note_node_parameters "${*: -1}" ;;
+    '--modify --scope') record_node_parameters "${*: -1}" ;;
   esac
 }
 
-note_parameter() { parameter_of["$1 $2"]=$3; }               # ID NAME VALUE
-note_address() { resources+=("$1") && plan["group $1"]=$2; } # ADDRESS GROUP
+set_parameter() { parameter_of["$1 $2"]=$3; }                # ID NAME VALUE
+register_vip() { resources+=("$1") && plan["group $1"]=$2; } # VIP GROUP
 
-# An address that is link-local, on lo, or on several interfaces counts on its own alone, as ADDRESS%INTERFACE.
-note_addresses() {
+# A VIP that is link-local, on lo, or on several interfaces is identified together with its interface, as IP%INTERFACE.
+register_plan_vips() {
   local resource group address node interface key list
   local -A uses=()
   for resource in "${planned_ids[@]}"; do
     group=${plan["group $resource"]:-}
     if [[ -z $group || ${plan["agent $resource"]:-} != *:@(IPaddr2|vip|address|addresses) ]]; then continue; fi
     read -ra list <<<"${parameter_of["$resource addresses"]:-${parameter_of["$resource ip"]}}"
-    if [[ ${list[*]} == */* ]]; then note_list "$resource" "${list[@]}"; else resources+=("$resource"); fi
+    if [[ ${list[*]} == */* ]]; then register_vip_list "$resource" "${list[@]}"; else resources+=("$resource"); fi
   done
   for resource in "${resources[@]}"; do uses[${parameter_of["$resource ip"]}]+=x; done
   for resource in "${resources[@]}"; do
@@ -113,13 +115,13 @@ note_addresses() {
       plan["key $resource $node"]=$key
       plan["resource $key $node"]=$resource
       plan["address $resource"]=${plan["address $resource"]:-$key}
-      if [[ " ${keys[*]} " != *" $key "* ]]; then keys+=("$key"); fi
+      if [[ " ${vip_keys[*]} " != *" $key "* ]]; then vip_keys+=("$key"); fi
     done
   done
 }
 
-# The places of this plan, and of the plans before it since Keepalived had the addresses.
-read_places() {
+# Reads where this plan and all earlier plans since the migration have put VIPs.
+read_recorded_vips() {
   local node address place key
   while read -r node address place; do
     plan["noted $node $address $place"]=yes
@@ -131,21 +133,20 @@ read_places() {
     if [[ -n ${plan["address $key"]:-} ]]; then continue; fi
     plan["address $key"]=$key
     parameter_of["$key ip"]=$address
-    keys+=("$key")
-    former+=("$key")
-  done < <(planned_places && print_recorded_places)
+    vip_keys+=("$key")
+    former_vips+=("$key")
+  done < <(print_planned_vips && print_recorded_vips)
 }
 
-# The check.sh of earlier releases advises deleting every VIP in `places` that its own plan lacks, even a live one. So
-# that file stays empty, and the list is in `all-places`. Their rollback.sh ends the list by removing `places`.
-print_recorded_places() {
+# The list is in `all-places`, and is valid while `places` exists. The part earlier-releases explains why.
+print_recorded_vips() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }
 
-include_former() { resources+=("${former[@]}"); }
+include_former_vips() { resources+=("${former_vips[@]}"); }
 
-# The node with the best score, of those that may run something as far as Pacemaker has been asked.
-best_of() { # GROUP
+# Prints the node with the highest score for the group. Nodes that are known to be offline or on standby are skipped.
+find_preferred_node() { # GROUP
   local node
   for node in "${nodes[@]}"; do
     if [[ -n ${plan["score $1 $node"]:-} && ${pacemaker["node $node"]:-online} == @(online|maintenance) ]]; then

@@ -1,10 +1,10 @@
 # In the failover test, a node with preempt_delay takes its groups back only after that time.
 wait_for_failback() { # GROUP NODE
   local left first=${plan["members $1"]%%[ /]*}
-  if [[ $(best_of "$1") != "$2" ]]; then return 0; fi
+  if [[ $(find_preferred_node "$1") != "$2" ]]; then return 0; fi
   say "$2 takes $1 back after up to ${plan["delay $1"]} s (preempt_delay)."
   for ((left = ${plan["delay $1"]} + 30; left > 0; left -= 2)); do
-    read_cluster "$this_node"
+    read_cluster_status "$this_node"
     if [[ ${pacemaker["runs $first"]:-} == "$2" ]]; then break; fi
     sleep 2
   done

@@ -1,10 +1,8 @@
-# Step 1, preflight: read-only.
-
-# Asked of all nodes at once. Each line is `say`, `warn` or `problem`, and what.
+# Checks one node, and changes nothing. Each line of output begins with `say`, `warn` or `problem`, followed by the message.
 node_preflight() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
-  node_lacks "${requirements[@]}" | sed "s/.*/$lacking/"
+  node_list_missing_programs "${requirements[@]}" | sed "s/.*/$lacking/"
   if command -v pcs >/dev/null; then
     version=$(pcs --version)
     echo "say pcs $version, $(crm_resource --version 2>/dev/null | grep -o '^Pacemaker [0-9.]*')," \
@@ -21,14 +19,14 @@ node_preflight() { # VARIABLES
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
     echo "warn firewalld is running, and no zone allows the service high-availability. Run: firewall-cmd" \
       "--add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
-  # After a boot the zone trusted is active if it is the default, or has interfaces or sources.
+  # After a reboot, the zone `trusted` is active only if it is the default zone or has interfaces or sources.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
     [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
-  # 2.3.0~ stands before 2.3.0, and behind all 2.2.
+  # In version order, 2.3.0  comes before 2.3.0 and after every 2.2 release.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
@@ -37,7 +35,7 @@ node_preflight() { # VARIABLES
   fi
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
     echo "problem the unit $KEEPALIVED_UNIT does not exist."
-  node_describe_unit "$KEEPALIVED_UNIT"
+  node_report_unit_overrides "$KEEPALIVED_UNIT"
   for name in "${nodes[@]}"; do
     case $(getent hosts "$name" || true) in
       '') echo "$naming the name $name does not resolve on this node." ;;
@@ -55,8 +53,8 @@ node_preflight() { # VARIABLES
   if ((${#needed_files[@]} > 0)); then node_check_needed_files; fi
 }
 
-# Prints what the administrator has added to Keepalived's unit and loses with it. Values may be secret and are left out.
-node_describe_unit() { # UNIT
+# Warns of local additions to Keepalived's unit that the migration loses. Values may be secret, so they are not printed.
+node_report_unit_overrides() { # UNIT
   local key value lost='Under Pacemaker, scripts get only the variables in /etc/kp2pcm/environment.'
   {
     systemctl cat "$1" | awk '/^# \/.*\.(service|conf)$/ { packaged = $2 ~ /^\/(usr\/)?lib\// } !packaged' || true
@@ -75,9 +73,9 @@ node_describe_unit() { # UNIT
   done
 }
 
-# Prints one problem if Keepalived or Corosync belongs to something that these scripts must not touch. All other findings
-# would only be consequences, and their advice would be wrong.
-node_find_other_owner() { # UNIT " NODE... ", the nodes with a corosync.conf that migrate.sh has not made
+# Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
+# This check runs first, because the other checks would give wrong advice for such a setup.
+node_find_unsupported_setup() { # UNIT " NODE... ", the nodes with a corosync.conf that migrate.sh has not made
   local process group found
   if [[ -d /etc/pve ]]; then
     echo "problem this is a Proxmox VE host. Its Corosync belongs to the hypervisor, and Pacemaker must not share or" \
@@ -88,7 +86,7 @@ node_find_other_owner() { # UNIT " NODE... ", the nodes with a corosync.conf tha
       "keep Keepalived. If the file is meant for Pacemaker, start the cluster first: pcs cluster start --all"
   fi
   for process in $(pgrep -x keepalived --ns $$ --nslist net 2>/dev/null || true); do
-    # A process that has ended meanwhile has no control group.
+    # A process that has just exited has no control group.
     group=$(grep -sE '^0::|:name=systemd:' "/proc/$process/cgroup" | sort -t : -k 3 | tail -n 1) || continue
     if [[ $group/ == */@("$1"|keepalived-checker.service)/* ]]; then continue; fi
     found="problem a Keepalived runs outside of $1, process $process,"
@@ -111,13 +109,13 @@ check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # Where Corosync is given addresses, only this machine needs the names.
+  # If the plan gives Corosync IP addresses, only this machine has to resolve the node names.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
   fi
   for node in "${nodes[@]}"; do
-    if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(address_of_node "$node")}"; fi
+    if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(resolve_node_address "$node")}"; fi
     if ! getent hosts "$node" >/dev/null; then
       problem "The name $node does not resolve here. Add it to /etc/hosts${ASSUMED[0]:+, or give the right one with --peer}."
     elif ! is_reachable "$node"; then
@@ -125,42 +123,40 @@ check_nodes() {
         "also use an account with passwordless sudo (User in ~/.ssh/config), or another command (KP_SSH)."
     fi
   done
-  ask_each "${reachable_nodes[*]}" node_preflight \
+  query_nodes "${reachable_nodes[*]}" node_preflight \
     "$(declare -p nodes requirements needed_files READ_AS PCS oldest_pcs KEEPALIVED_UNIT naming lacking links)"
-  tell_answers
-  # Without the revisions of packages: so does pcs compare them.
-  versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$said" | sort -u)
+  report_findings
+  # The versions are compared without their package revisions, as pcs compares them.
+  versions=$(sed -nE 's/^[^ ]+ say (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
   if [[ ${cluster[state]} == none && $versions == *$'\n'* ]]; then
     problem "pcs needs the same versions on all nodes, but found ${versions//$'\n'/ and }. Upgrade the nodes first."
   fi
 }
 
-# By group, its node.
-declare -A owner_of=()
-set_owner() { owner_of[$1]=$2; } # GROUP NODE
+declare -A active_node=()
+set_active_node() { active_node[$1]=$2; } # GROUP NODE
 
-# The one node that has all addresses of a group owns it, be it by a placeholder that an interrupted run has left.
-# Another interface or prefix than in the plan is a problem too: IPaddr2 would add the address a second time, and the
-# first would stay.
-find_owners() {
+# The active node of a group is the one node that holds all of its VIPs, or their placeholders after an interrupted run.
+# A VIP whose interface or prefix differs from the plan is a problem, because IPaddr2 would add it a second time.
+find_active_nodes() {
   local resource group node fault
-  owner_of=()
+  active_node=()
   for resource in "${resources[@]}"; do
     group=${plan["group $resource"]}
     node=${holders[$resource]:-${placeholders[$resource]:-}}
-    fault=$(fault_of "$resource" "$node")
+    fault=$(describe_vip_problem "$resource" "$node")
     node=${node%% *}
     if [[ -z $node && -e $WORK_DIR/cutover-begun ]]; then
-      # A node has restarted during the cutover: nobody but Pacemaker can bring its addresses back.
-      node=$(best_of "$group")
+      # A node has rebooted during the cutover, so only Pacemaker can bring its VIPs up again.
+      node=$(find_preferred_node "$group")
     elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
-      note_virtual_interface "$resource" "$node" "$fault"
+      check_virtual_interface "$resource" "$node" "$fault"
     elif [[ -n $fault ]]; then
       problem "$group: $fault."
-    elif [[ ${owner_of[$group]:-$node} != "$node" ]]; then
-      problem "$group is split: ${plan["address $resource"]} is on $node, and other VIPs are on ${owner_of[$group]}."
+    elif [[ ${active_node[$group]:-$node} != "$node" ]]; then
+      problem "$group is split: ${plan["address $resource"]} is on $node, and other VIPs are on ${active_node[$group]}."
     fi
-    owner_of[$group]=${owner_of[$group]:-$node}
+    active_node[$group]=${active_node[$group]:-$node}
   done
 }
 
@@ -171,19 +167,19 @@ step_preflight() {
     return 0
   fi
   find_cluster
-  if made_here; then text=; else text=" ${cluster[inside]}"; fi
-  ask_each "${reachable_nodes[*]}" node_find_other_owner "$KEEPALIVED_UNIT" "$text"
-  tell_answers
+  if is_our_cluster; then text=; else text=" ${cluster[inside]}"; fi
+  query_nodes "${reachable_nodes[*]}" node_find_unsupported_setup "$KEEPALIVED_UNIT" "$text"
+  report_findings
   stop_at_problems "Nothing has been changed."
   check_nodes
   check_rollback_script
-  run_all "${hooks[more_needs]}"
+  run_functions "${hooks[preflight]}"
   stop_at_problems "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi
-  # In its own the step cluster writes addresses.
-  if ! made_here; then tell_names; fi
+  # In a cluster that migrate.sh created, the cluster step replaces the names with IP addresses.
+  if ! is_our_cluster; then report_corosync_names; fi
   for node in "${nodes[@]}"; do
-    text=${says["$node starter"]:-}
+    text=${facts["$node starter"]:-}
     if [[ -n $text ]]; then
       problem "$node: systemd starts $KEEPALIVED_UNIT with $text too. Remove that: systemctl edit --full $text"
     fi
@@ -192,8 +188,8 @@ step_preflight() {
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
         problem "Pacemaker holds the VIPs, but Keepalived runs on $node. Run: systemctl disable --now $KEEPALIVED_UNIT"
-      # On a node that joins the step cluster disables it.
-      elif [[ ${says["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
+      # On a node that joins the cluster, the cluster step disables Keepalived.
+      elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]]; then
         problem "Keepalived would start at the next boot of $node: systemctl disable $KEEPALIVED_UNIT"
       fi
     done
@@ -201,19 +197,19 @@ step_preflight() {
     say "Pacemaker already holds the VIPs under an earlier plan. Only the differences will be applied."
     return 0
   fi
-  find_owners
-  if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_all "${hooks[before_stop]}"; fi
+  find_active_nodes
+  if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_functions "${hooks[before_stop]}"; fi
   for resource in "${!placeholders[@]}"; do
-    # The scripts would remove it. Real servers behind an LVS director have their address there.
+    # The scripts would take this address for a placeholder and remove it. Real servers of LVS have the VIP on lo.
     if [[ ! -e $WORK_DIR/pushed ]]; then
       problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
     fi
   done
   for node in "${nodes[@]}"; do
-    if [[ " ${owner_of[*]} " == *" $node "* && ! -e $WORK_DIR/cutover-begun ]] && ! runs_keepalived "$node"; then
+    if [[ " ${active_node[*]} " == *" $node "* && ! -e $WORK_DIR/cutover-begun ]] && ! runs_keepalived "$node"; then
       problem "$node holds VIPs, but $KEEPALIVED_UNIT does not run there. Find out what has added them."
     fi
   done
   stop_at_problems "Nothing has been changed."
-  for group in "${moving_groups[@]}"; do say "$group: ${owner_of[$group]:-no node} holds its VIPs."; done
+  for group in "${moving_groups[@]}"; do say "$group: ${active_node[$group]:-no node} holds its VIPs."; done
 }

@@ -1,10 +1,10 @@
-# A Keepalived that starts runs notify_backup, and notify_master some seconds later. A service that these scripts control
-# would be down in between. So the active nodes start Keepalived without notify scripts: copies of its files without
-# these lines are mounted over the files. When Keepalived holds the VIPs, it reloads the real files, which runs no script.
+# When Keepalived starts, it runs notify_backup, and notify_master a few seconds later. A service that these scripts
+# control would be down in between. The active nodes therefore start Keepalived with bind-mounted copies of its files
+# that have no notify lines. Once Keepalived holds the VIPs, it reloads the real files, which runs no script.
 hooks[before_return]+=' hide_notify_scripts'
 hooks[holders_started]+=' restore_notify_scripts'
 
-# By node whose notify scripts are hidden, the VIPs that it held before Keepalived started.
+# Maps each node with hidden notify scripts to the VIPs that it held before Keepalived started.
 declare -A held_before=()
 
 list_held_vips() { # NODE
@@ -21,9 +21,9 @@ hide_notify_scripts() {
   done
   for group in "${moving_groups[@]}"; do
     node=${holders[${plan["members $group"]%% *}]:-}
-    if [[ -n $node && $node != "$(best_of "$group")" ]]; then displaced=$group; fi
+    if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Active nodes start Keepalived together and elect a MASTER at once. A VIP that moves needs its scripts.
+  # Several active nodes elect a MASTER as soon as they start. A VIP that moves in that election needs its scripts.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -32,13 +32,13 @@ hide_notify_scripts() {
   for node in "${active[@]}"; do
     if runs_keepalived "$node"; then continue; fi
     held_before[$node]=$(list_held_vips "$node")
-    run on "$node" node_hide_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
+    run on_node "$node" node_hide_notify_scripts "$KEEPALIVED_UNIT" "$((TAKEOVER + 120))" ||
       warn "Keepalived runs its notify scripts when it starts on $node, so their services are down for a few seconds."
   done
 }
 
-# True if VRRP has moved a VIP to or from the node. A VIP that Keepalived's files do not name, such as one that a later
-# plan has added, is on no node now. That says nothing about the state of its instance.
+# True if VRRP has moved a VIP to or from the node. A VIP that is down because Keepalived's files do not mention it does
+# not count as moved.
 has_changed_state() { # NODE
   local resource now
   now=$(list_held_vips "$1")
@@ -49,15 +49,15 @@ has_changed_state() { # NODE
   return 1
 }
 
-# Every node is asked, because an interrupted run may have hidden the scripts. If VRRP has moved a VIP meanwhile, a
-# restart of Keepalived runs the scripts for the new state.
+# Restores the scripts on every node, because an interrupted run may have hidden them. If VRRP has moved a VIP in the
+# meantime, Keepalived is restarted so that it runs the scripts for its new state.
 restore_notify_scripts() {
   local node action
-  if [[ $dry_run == no ]]; then look; fi
+  if [[ $dry_run == no ]]; then collect_node_facts; fi
   for node in "${reachable_nodes[@]}"; do
     action=reload
     if [[ -v held_before[$node] ]] && has_changed_state "$node"; then action=restart; fi
-    run on "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
+    run on_node "$node" node_restore_notify_scripts "$KEEPALIVED_UNIT" "$action"
   done
 }
 

@@ -1,11 +1,11 @@
-# pcs resource delete would stop the addresses, and so would the end of maintenance mode while Pacemaker remembers them.
+# Deletes resources without stopping them, unlike pcs. Their history is cleared, or Pacemaker would stop them later.
 node_remove_plan() { # "ID..." RESOURCE...
-  cibadmin --delete-all --force --xpath "$(node_xpath_of "$1")"
-  node_forget_resources "${@:2}"
+  cibadmin --delete-all --force --xpath "$(node_build_removal_xpath "$1")"
+  node_clear_resource_history "${@:2}"
 }
 
-# With all that names it, since the schema refuses the rest: constraints, permissions, and a tag that would be empty.
-node_xpath_of() { # "ID..."
+# The XPath also selects the constraints, permissions and tags that the schema would reject once the elements are gone.
+node_build_removal_xpath() { # "ID..."
   local id any=
   for id in $1; do any+=" or .='$id'"; done
   any="[${any# or }]"
@@ -15,14 +15,14 @@ node_xpath_of() { # "ID..."
     "|/cib/configuration/tags/tag[not(obj_ref[not(@id$any)])]"
 }
 
-# Without their names Pacemaker would forget the failures of everything else too.
-node_forget_resources() { # RESOURCE...
+# Each resource is refreshed by name, because a general refresh would also clear the failures of other resources.
+node_clear_resource_history() { # RESOURCE...
   local id left
-  # It fails for groups and clones, and for what is forgotten already; what is not shows below.
+  # The refresh fails for groups, clones and resources without history. The loop below catches real failures.
   for id in "$@"; do crm_resource --refresh --resource "$id" 2>/dev/null || true; done
-  # crm_resource --wait would also wait for what cannot happen in maintenance mode.
+  # crm_resource --wait cannot be used, because it also waits for actions that maintenance mode blocks.
   for _ in {1..50}; do
-    if left=$(node_remembers "$@") && [[ -z $left ]]; then return 0; fi
+    if left=$(node_list_still_running "$@") && [[ -z $left ]]; then return 0; fi
     sleep 0.2
   done
   if grep ^remembered <<<"$left"; then
@@ -31,9 +31,9 @@ node_forget_resources() { # RESOURCE...
   fi
 }
 
-# What Pacemaker still believes to run of these, and of the members of groups among them, on nodes that are there.
-node_remembers() { # RESOURCE...
-  node_cluster_status | awk -F '\t' -v ids=" $* " '
+# Prints which of these resources, or of their group members, Pacemaker still considers running on an online node.
+node_list_still_running() { # RESOURCE...
+  node_print_cluster_status | awk -F '\t' -v ids=" $* " '
     { split($1, key, " ") }
     key[1] == "node" && $2 != "offline" { there[key[2]] }
     key[1] == "runs" && !($2 in there) { next }
@@ -41,18 +41,18 @@ node_remembers() { # RESOURCE...
     index(ids, " " (key[1] == "runs" ? key[2] : key[1] == "remembered" ? $2 : "\t") " ")'
 }
 
-list_elements() { # FILE...
+list_cib_elements() { # FILE...
   grep -ohE '<(primitive|group|clone|rsc_[a-z]+) id="[^"]*"' "$@" 2>/dev/null || true
 }
 
-# What plans have in the cluster by the notes, be they finished or not: all ids, and those of resources.
-earlier='' earlier_resources=()
+# These list all IDs, and the resource IDs, that earlier runs have added to the cluster according to the state files.
+earlier_ids='' earlier_resources=()
 
 find_earlier_elements() {
   local found
-  found=$(list_elements "$WORK_DIR"/{new,planned}.xml | grep -vxFf <(list_elements "$WORK_DIR"/{before,base}.xml)) ||
+  found=$(list_cib_elements "$WORK_DIR"/{new,planned}.xml | grep -vxFf <(list_cib_elements "$WORK_DIR"/{before,base}.xml)) ||
     true
-  earlier=$(cut -d '"' -f 2 <<<"$found" | sort -u | xargs)
+  earlier_ids=$(cut -d '"' -f 2 <<<"$found" | sort -u | xargs)
   mapfile -t earlier_resources < <(sed -n 's/^<primitive id="\(.*\)"/\1/p' <<<"$found" | sort -u)
 }
 
@@ -61,34 +61,34 @@ has_earlier_plan() {
     grep -qxFf <(printf '%s\n' "${earlier_resources[@]:--}")
 }
 
-# The marker tells migrate.sh, too, that what is left of the plan is not all of it.
+# The state file removing-plan tells a later migrate.sh that the cluster may have only a part of the plan.
 remove_plan() { # NODE
-  note removing-plan
-  share_notes
-  run on "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier" "${planned_ids[@]}" \
+  write_state_file removing-plan
+  distribute_state
+  run on_node "$1" node_remove_plan "${planned_ids[*]} ${plan[other_ids]} $earlier_ids" "${planned_ids[@]}" \
     "${earlier_resources[@]}"
 }
 
-# The agents of kp2pcm record the VIPs and routes that they have added, and the watcher would add them again.
-node_forget_agent_states() { # RESOURCE-OR-PATTERN...
+# The kp2pcm agents record their VIPs and routes in these files. The watcher would add a recorded VIP again.
+node_remove_agent_states() { # RESOURCE-OR-PATTERN...
   local id
-  # shellcheck disable=SC2086 # a pattern
+  # shellcheck disable=SC2086 # the ID may be a glob pattern
   for id in "$@"; do rm -f /run/resource-agents/{vip,IPaddr2,address,addresses,ip-route,route}-$id.state; done
 }
 
 remove_unused_agents() { # [PROFILE]
-  doing "remove the kp2pcm agents that no resource uses" \
-    on_each "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
+  run_described "remove the kp2pcm agents that no resource uses" \
+    on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 
-# A stopped cluster needs the agents of its stored configuration. An agent needs those that it calls beside itself. The
-# watcher ends without its files, and the standard profile has none.
+# An agent is kept if the live or stored CIB uses it, or if a kept agent calls it. The standard profile has no watcher,
+# so the watcher's files are removed there, which makes it exit.
 node_remove_unused_agents() { # PROFILE
   local cib file used stored=/var/lib/pacemaker/cib/cib.xml
   cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0
   if ! cib=$(cibadmin --query 2>/dev/null) && [[ -e $stored ]]; then cib=$(<"$stored"); fi
   used=$(tr '<' '\n' <<<"$cib" | sed -n '/ provider="kp2pcm"/s/.* type="\([^"]*\)".*/\1/p')
-  # shellcheck disable=SC2086 # names of files
+  # shellcheck disable=SC2086 # one word for each file
   for _ in 1 2 3; do used+=$'\n'$(grep -ohs '0%/\*}/[A-Za-z0-9._-]*' $used </dev/null | cut -d / -f 3 || true); done
   for file in *; do
     if grep -qxF "$file" <<<"$used" && [[ "$1 $file" != 'standard watcher.py' ]]; then continue; fi

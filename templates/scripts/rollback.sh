@@ -1,6 +1,6 @@
-# Back to Keepalived: Pacemaker goes into maintenance mode, each address gets a placeholder on lo of the node that has
-# it, Keepalived starts there and becomes master, the placeholder is removed, and Keepalived starts on the other nodes.
-# Any other order loses packets. An IPv6 address on lo answers only those who have just spoken to it.
+# The rollback must keep this order, or packets are lost. Pacemaker enters maintenance mode. Each VIP gets a placeholder
+# on lo of its active node. Keepalived starts there and becomes MASTER. The placeholders are removed, and Keepalived
+# starts on the other nodes. An IPv6 placeholder only serves clients that already have the VIP in their neighbour cache.
 
 usage() {
   cat <<'END'
@@ -17,13 +17,12 @@ By default, a cluster that migrate.sh created is stopped and disabled at boot, u
 END
 }
 
-# What the cluster has is undone by the script of that plan.
-check_notes() {
+load_and_check_state() {
   local message
-  find_notes
+  find_newest_state
   message=$(describe_other_plan rollback.sh)
   if [[ -n $message ]]; then die "$message"; fi
-  take_notes
+  fetch_newest_state
   if [[ ! -s $WORK_DIR/backup/SHA256SUMS ]]; then
     warn "There is no backup in $WORK_DIR. Assuming that Keepalived was enabled and running on ${nodes[*]}."
   elif ! (cd "$WORK_DIR/backup" && sha256sum --check --quiet SHA256SUMS); then
@@ -31,24 +30,24 @@ check_notes() {
   fi
 }
 
-was() { # NODE PROPERTY=VALUE
+backup_shows() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
-# Addresses that Keepalived's files name. It may have the others all the same, written in another way.
-named=()
-is_named_by_keepalived() { [[ " ${named[*]} " == *" $1 "* ]]; }
+# Lists the VIPs that Keepalived's files mention. Keepalived may also have the others, in another notation.
+named_vips=()
+is_named_by_keepalived() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
-# Keepalived has only what its own files say, and those of a later plan may not be there yet.
+# Keepalived takes only the VIPs in its own configuration, which may lack those that a later plan has added.
 check_keepalived() {
   local resource names unnamed=
-  ask_each "${reachable_nodes[*]}" node_check_keepalived "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${keys[@]%%\%*}"
-  tell_answers
+  query_nodes "${reachable_nodes[*]}" node_check_keepalived "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"
+  report_findings
   stop_at_problems "Nothing has been changed."
-  names=$(awk '$2 == "names" { print tolower($3) }' <<<"$said")
+  names=$(awk '$2 == "names" { print tolower($3) }' <<<"$node_output")
   for resource in "${resources[@]}"; do
     if grep -qxF "${parameter_of["$resource ip"]}" <<<"$names"; then
-      named+=("$resource")
+      named_vips+=("$resource")
     else
       unnamed+="${plan["address $resource"]} "
     fi
@@ -59,40 +58,40 @@ check_keepalived() {
   fi
 }
 
-# With complaints that the backup has not, and that leave an instance without its addresses, it is better not to begin.
+# A complaint of Keepalived is a problem if the backup does not have it and it would leave an instance without VIPs.
 node_check_keepalived() { # UNIT BACKUP ADDRESS...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # Of one that is masked systemd does not know whether it is there.
+  # For a masked unit, systemd does not report whether the package is installed.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
   fi
-  node_test_keepalived | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
+  node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # Also those that it had when it was stopped.
+  # The addresses in the backup count too, because Keepalived held them before the migration.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
-node_start_at_go() { # UNIT
+node_start_in_lockstep() { # UNIT
   echo ready
   read -r _
-  # The function is there in plans that balance load.
-  $(compgen -A function node_spare_failed_servers) systemctl start "$1"
+  # Only plans with LVS include this function. In other plans, compgen prints nothing.
+  $(compgen -A function node_exclude_failed_servers) systemctl start "$1"
 }
 
-# Together, since nodes that back each other up consider each other failed after some seconds without an advert: one
-# with a priority that is higher by 50 does so 0.2 s before the other.
-start_on_holders() {
+# Starts Keepalived on all active nodes at the same moment. If one node started earlier, it would receive no adverts and
+# take the VIPs of the others. A priority that is 50 higher gives a node a lead of only 0.2 s.
+start_on_active_nodes() {
   local node resource key place room started=
   for node in "${reachable_nodes[@]}"; do
     room=()
     if [[ " ${holders[*]} ${placeholders[*]} " != *" $node "* ]] || runs_keepalived "$node"; then continue; fi
     for resource in "${resources[@]}"; do
-      for place in ${says["$node has $resource"]:-}; do
+      for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # What is on two nodes gets one placeholder.
+        # A VIP that is on two nodes gets a placeholder only on the first.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
@@ -101,68 +100,67 @@ start_on_holders() {
         fi
       done
     done
-    if ((${#room[@]} > 0)); then run on "$node" node_make_room "${room[@]}"; fi
+    if ((${#room[@]} > 0)); then run on_node "$node" node_move_vips_to_lo "${room[@]}"; fi
     started+="$node "
   done
   if [[ -z $started ]]; then return 0; fi
-  if ! doing "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
-    at_once 1 "$started" node_start_at_go "$KEEPALIVED_UNIT"; then
+  if ! run_described "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
+    run_in_lockstep 1 "$started" node_start_in_lockstep "$KEEPALIVED_UNIT"; then
     warn "Keepalived has not started on all nodes. The placeholders on lo serve the VIPs until a node takes them."
   fi
 }
 
-# An address that another node takes, which VRRP may decide, loses its placeholder at once. False if one is `missing`.
-missing=
+# wait_for_keepalived_vips lists here the VIPs that are not on exactly one node, and fails if there are any.
+missing_vips=
 
-wait_for_return() { # RESOURCE...
+wait_for_keepalived_vips() { # RESOURCE...
   local resource end=$((SECONDS + TAKEOVER + 10))
   if [[ $dry_run == yes ]]; then return 0; fi
   while ((SECONDS < end)); do
-    missing=
-    look
+    missing_vips=
+    collect_node_facts
     for resource in "$@"; do
-      if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing+="${plan["address $resource"]} "; fi
+      if [[ ${holders[$resource]:-} != +([! ]) ]]; then missing_vips+="${plan["address $resource"]} "; fi
     done
-    release_placeholders elsewhere
-    if [[ -z $missing ]]; then break; fi
+    remove_placeholders elsewhere
+    if [[ -z $missing_vips ]]; then break; fi
     sleep 0.2
   done
-  # The first adverts go out while the placeholders still answer too.
+  # The placeholders stay for another second, while Keepalived sends its first adverts.
   sleep 1
-  release_placeholders taken
-  [[ -z $missing ]]
+  remove_placeholders taken
+  [[ -z $missing_vips ]]
 }
 
-# Where a check keeps Keepalived from taking its addresses back, one of the other nodes has to.
-give_back() {
+# If a failing check keeps Keepalived from taking the VIPs on the active node, another node has to take them.
+return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
-  if [[ -n ${plan[balancers]} ]]; then start=(node_spare_failed_servers systemctl start); fi
-  run on_each "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
-  start_on_holders
-  wait_for_return "${up[@]}" ||
-    warn "Keepalived runs, but has not taken ${missing% }. Is it in FAULT? Starting it on the other nodes now."
-  run_all "${hooks[holders_started]}"
+  if [[ -n ${plan[balancers]} ]]; then start=(node_exclude_failed_servers systemctl start); fi
+  run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
+  start_on_active_nodes
+  wait_for_keepalived_vips "${up[@]}" ||
+    warn "Keepalived runs, but has not taken ${missing_vips% }. Is it in FAULT? Starting it on the other nodes now."
+  run_functions "${hooks[holders_started]}"
   for node in "${reachable_nodes[@]}"; do
-    if was "$node" ActiveState=active; then run on "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
-    if was "$node" UnitFileState=enabled; then run on "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
+    if backup_shows "$node" ActiveState=active; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
+    if backup_shows "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
-  if wait_for_return "${up[@]}"; then return 0; fi
-  for resource in "${named[@]}"; do
-    if [[ " $missing" != *" ${plan["address $resource"]} "* ]]; then continue; fi
-    die "No Keepalived has taken ${missing% }. Are all nodes in FAULT? The placeholders on lo still serve the VIPs." \
+  if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
+  for resource in "${named_vips[@]}"; do
+    if [[ " $missing_vips" != *" ${plan["address $resource"]} "* ]]; then continue; fi
+    die "No Keepalived has taken ${missing_vips% }. Are all nodes in FAULT? The placeholders on lo still answer." \
       "See journalctl -u $KEEPALIVED_UNIT, then run this script again."
   done
 }
 
-# Every address once, Keepalived where it was, and Pacemaker gone or without them.
-look_at_end() {
+verify_rollback() {
   local resource node place reason absent=''
-  wait_for_return "${named[@]}" || true
-  release_placeholders all
-  look
+  wait_for_keepalived_vips "${named_vips[@]}" || true
+  remove_placeholders all
+  collect_node_facts
   for resource in "${resources[@]}"; do
     place=${holders[$resource]:-}${placeholders[$resource]:+ and lo of ${placeholders[$resource]}}
-    reason=$(failing_everywhere "$resource")
+    reason=$(explain_why_vip_is_down "$resource")
     if ! is_named_by_keepalived "$resource"; then reason=", and Keepalived's configuration does not mention it"; fi
     if [[ -n $place && $place != *' '* ]]; then
       say "${plan["address $resource"]} is on $place"
@@ -174,56 +172,56 @@ look_at_end() {
     fi
   done
   for node in "${reachable_nodes[@]}"; do
-    if was "$node" ActiveState=active && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
-    if was "$node" UnitFileState=enabled && [[ ${says["$node UnitFileState"]} != enabled* ]]; then
+    if backup_shows "$node" ActiveState=active && ! runs_keepalived "$node"; then problem "Keepalived does not run on $node."; fi
+    if backup_shows "$node" UnitFileState=enabled && [[ ${facts["$node UnitFileState"]} != enabled* ]]; then
       problem "Keepalived would not start at the next boot of $node."
     fi
-    if [[ $cluster_choice != keep && ${says["$node cluster-boot"]:-} == enabled ]]; then
+    if [[ $cluster_choice != keep && ${facts["$node cluster-boot"]:-} == enabled ]]; then
       problem "Pacemaker would start at the next boot of $node: systemctl disable pacemaker corosync"
     fi
   done
   stop_at_problems "Check Keepalived: journalctl -u $KEEPALIVED_UNIT"
-  forget places all-places
-  report_cluster
+  remove_state_files places all-places
+  report_remaining_work
   say "Keepalived holds the VIPs${absent:+, except ${absent% }}."
 }
 
 main() {
   parse_options "$@"
-  check_words without "${nodes[*]}"
+  validate_option without "${nodes[*]}"
   read_plan
-  # The loss of the terminal, or of who reads what it says, must not stop it half way.
+  # A closed terminal or pipe must not stop the rollback halfway.
   trap '' HUP PIPE
-  open_work_directory rollback
+  take_lock_and_open_log rollback
   if [[ $dry_run == yes ]]; then
-    read_places
+    read_recorded_vips
     assume_holders
   else
     find_this_node
     check_no_other_run
     find_reachable_nodes
-    check_notes
-    read_places
-    include_former
-    look
+    load_and_check_state
+    read_recorded_vips
+    include_former_vips
+    collect_node_facts
     find_control_node
     read_cluster_resources
-    check_left_out
+    check_unreachable_nodes
     choose_cluster_action
-    name_additions
+    report_manual_additions
     check_keepalived
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster."
     trap 'if (($? != 0)); then warn "Fix the cause and run rollback.sh again. It continues from here."; fi' EXIT
   fi
-  set_maintenance
-  # Only now nothing moves them any more.
-  if [[ $dry_run == no ]]; then look; fi
-  run_all "${hooks[before_return]}"
-  give_back
-  run_all "${hooks[after_return]}"
-  leave_cluster
-  run_all "${hooks[at_end]}"
-  forget cutover-begun
+  freeze_cluster
+  # The nodes are queried again, because the VIPs could still move until maintenance mode began.
+  if [[ $dry_run == no ]]; then collect_node_facts; fi
+  run_functions "${hooks[before_return]}"
+  return_vips_to_keepalived
+  run_functions "${hooks[after_return]}"
+  apply_cluster_action
+  run_functions "${hooks[at_end]}"
+  remove_state_files cutover-begun
   remove_unused_agents
-  if [[ $dry_run == no ]]; then look_at_end; else say "This was a dry run: nothing has been changed."; fi
+  if [[ $dry_run == no ]]; then verify_rollback; else say "This was a dry run: nothing has been changed."; fi
 }

@@ -1,25 +1,26 @@
 set -euo pipefail
 export LC_ALL=C
 
-# The logs, the backup and the notes about the cluster, on every node.
+# On every node, this directory holds the logs, the backup and the state files.
 WORK_DIR=${KP_WORK_DIR:-/var/lib/kp2pcm/cluster}
-work_in() { WORK_DIR=$1; } # DIRECTORY
+set_work_dir() { WORK_DIR=$1; } # DIRECTORY
 
-# Held while a script of kp2pcm runs on a node, whatever its plan.
+# A kp2pcm script holds this lock while it runs on a node, whichever plan it belongs to.
 LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
 
-# How another node is reached: `$KP_SSH NODE bash --norc -s` must start a shell there without prompting, of root or of a
-# user with sudo. If the node fails, the connection is dropped after 15 s; a shared one would have the limits of others.
+# `$KP_SSH NODE bash --norc -s` must start a shell on the node without a prompt, as root or as a user with sudo. A dead
+# connection is dropped after 15 s. Connection sharing is off, because a shared connection has other timeouts.
 ssh_options='-o BatchMode=yes -o ControlPath=none'
 ssh_options+=' -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3'
 KP_SSH=${KP_SSH:-ssh $ssh_options}
 
-# A full or read-only disk must not stop the way back.
+# Temporary files go to /run, so that a full or read-only disk cannot prevent a rollback.
 if [[ -w /run ]]; then export TMPDIR=/run; fi
 
 log_file=/dev/null problems=0 dry_run=no
 
-# As the lines of `usage` have them: `yes`, or the value. Of one that is given twice both stay, with a comma.
+# Maps each given option to its value, or to `yes` if it takes none. The values of a repeated option are joined by
+# commas.
 declare -A option=()
 
 parse_options() {
@@ -43,12 +44,12 @@ parse_options() {
     shift
   done
   dry_run=${option["dry-run"]:-no}
-  run_all "${hooks[after_options]}"
+  run_functions "${hooks[after_options]}"
 }
 
-print_usage() { run_all "usage ${hooks[more_usage]}"; }
+print_usage() { run_functions "usage ${hooks[more_usage]}"; }
 
-check_words() { # OPTION "WORD..."
+validate_option() { # OPTION "WORD..."
   local word words=${option[$1]:-}
   option[$1]=${words// /,}
   for word in ${words//,/ }; do
@@ -59,7 +60,7 @@ check_words() { # OPTION "WORD..."
   done
 }
 
-# A terminal that has gone away, or a full disk, stops nothing.
+# Prints a line and logs it. A closed terminal or a full disk does not stop the script.
 say() {
   printf '%s\n' "$*" 2>/dev/null || true
   { printf '%(%F %T)T %s\n' -1 "$*" >>"$log_file"; } 2>/dev/null || true
@@ -83,14 +84,14 @@ problem() {
   warn "$*"
 }
 
-stop_at_problems() { # WHAT-HAS-BEEN-DONE
+stop_at_problems() { # STATE-OF-THE-CLUSTER
   if ((problems == 0)); then return 0; fi
   if [[ $dry_run == no ]]; then die "$problems problem(s). $1"; fi
   warn "A real run would stop here: $problems problem(s)."
   problems=0
 }
 
-quoted() {
+quote_words() {
   local word words=()
   for word in "$@"; do
     if [[ ! $word =~ ^[A-Za-z0-9_@%+=:,./-]+$ ]]; then word=${word@Q}; fi
@@ -99,28 +100,29 @@ quoted() {
   printf '%s' "${words[*]}"
 }
 
-# For all that changes something; its output is in the log, so it must have no secret.
+# Logs and runs a command that changes something. A dry run only prints it. Its output must contain no secret.
 run() {
-  doing "$(quoted "$@")" "$@"
+  run_described "$(quote_words "$@")" "$@"
 }
 
-doing() { # SENTENCE COMMAND...
+run_described() { # DESCRIPTION COMMAND...
   say "+ $1"
   if [[ $dry_run == yes ]]; then return 0; fi
-  # A tool that refuses a configuration prints it, with passwords, and perhaps with numbers of lines.
+  # sed drops lines of XML, because a tool that rejects a configuration prints it together with its passwords.
   "${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" || true; }
 }
 
-# Functions that any part adds to a step. Preflight: `more_needs`. Cluster: `cluster_ready`. Cutover: `before_stop` of
-# Keepalived, also in preflight; `after_stop`; `when_managed`, also after an interruption; `as_if`, which print options
-# for crm_simulate. Checks: `place_checks`, also while a node is on standby; `more_checks`. Rollback: `before_return` of
-# the addresses; `holders_started`, before Keepalived starts on the other nodes; `after_return`; `at_end`.
-# Every script: `more_usage`, and `after_options`.
-declare -A hooks=([more_needs]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]='' [as_if]=''
-  [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]='' [at_end]=''
-  [more_usage]='' [after_options]='')
+# Parts of the script add their functions to these hooks, which are listed by the time at which they run.
+#   Start: more_usage, after_options. Preflight: preflight, before_stop. Cluster step: cluster_ready.
+#   Cutover: before_stop and after_stop (of Keepalived), simulate_options (prints options for crm_simulate),
+# when_managed.
+#   Checks: place_checks (they also run while a node is on standby), more_checks.
+#   Rollback: before_return (of the VIPs), holders_started (Keepalived runs on the active nodes), after_return, at_end.
+declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''
+  [simulate_options]='' [place_checks]='' [more_checks]='' [before_return]='' [holders_started]='' [after_return]=''
+  [at_end]='' [more_usage]='' [after_options]='')
 
-run_all() { # "FUNCTION..."
+run_functions() { # "FUNCTION..."
   local each
   for each in $1; do "$each"; done
 }
@@ -133,32 +135,32 @@ confirm() { # QUESTION
   if [[ $answer != yes ]]; then die "Not confirmed."; fi
 }
 
-open_work_directory() { # SCRIPT
+take_lock_and_open_log() { # SCRIPT
   if [[ $dry_run == yes ]]; then return 0; fi
   if ((EUID != 0)); then die "Run this script as root."; fi
-  # Copies of the configuration have passwords in them.
+  # The backup contains passwords, so only root may read new files.
   umask 077
   { mkdir -p "$WORK_DIR" && chmod 700 "$WORK_DIR"; } || warn "The directory $WORK_DIR is not writable."
   exec 9>>"$LOCK_FILE"
-  # A command of a run that was killed may still be on its way.
+  # The script waits for the lock, because a command of a killed run may still be running.
   if ! flock -w 90 9; then die "Another kp2pcm script is running on this node. It holds $LOCK_FILE."; fi
-  # A node may be this one by another name.
+  # The token lets the script recognise its own lock if it reaches this node under another name.
   lock_token="$(uname -n) $$ $RANDOM$RANDOM"
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log
   say "Running $1.sh of plan $PLAN_ID. The log is in $log_file"
 }
 
-# Each run has locked its own node before: of two that begin at the same moment both stop.
+# Each run locks its own node before it checks the others. If two runs start at the same moment, both stop.
 check_no_other_run() {
   local busy
-  busy=$(on_each "${nodes[*]}" node_is_busy "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
+  busy=$(on_nodes "${nodes[*]}" node_print_if_locked "$LOCK_FILE" "$lock_token" 2>/dev/null | xargs || true)
   if [[ -n $busy ]]; then die "Another kp2pcm script is running on $busy. Nothing has been changed."; fi
 }
 
-# An empty line if another run holds the lock.
-node_is_busy() { # FILE TOKEN
+# Prints an empty line if another run holds the lock.
+node_print_if_locked() { # FILE TOKEN
   if [[ ! -e $1 || $(<"$1") == "$2" ]]; then return 0; fi
-  # Only 1 is a lock that is held.
+  # Only exit status 1 of flock means that the lock is held.
   flock -n "$1" true || (($? != 1)) || echo
 }

@@ -1,7 +1,7 @@
-# Secrets, which no script has: the commands of the plan have a placeholder in their place.
+# The scripts contain no secrets. The plan's commands have placeholders, which this part replaces at run time.
 
-# The first line of a file, or a variable of the environment.
-secret_from() { # KIND SOURCE
+# Prints the first line of a file, or the value of an environment variable. Fails if the result is empty.
+read_secret() { # KIND SOURCE
   local text=
   case $1 in
     file) IFS= read -r text <"$2" || true ;;
@@ -12,35 +12,35 @@ secret_from() { # KIND SOURCE
   printf '%s' "$text"
 }
 
-# Pacemaker's tools change control characters, and lose what is behind a letter beyond ASCII if it has one of these
-# signs of XML.
-is_carried() { # TEXT
+# Pacemaker's tools alter control characters. They also lose the text after a non-ASCII character if it contains &, < or
+# a double quote.
+is_storable_in_cib() { # TEXT
   local rest=${1#"${1%%[! -~]*}"}
   [[ $1 != *[[:cntrl:]]* && $rest != *['&<"']* ]]
 }
 
-hooks[more_needs]+=' check_secrets'
+hooks[preflight]+=' check_secrets'
 
 check_secrets() {
   local at text where
   for ((at = 0; at < ${#secrets[@]}; at += 3)); do
     where="${secrets[at + 1]} ${secrets[at + 2]}"
-    if ! text=$(secret_from "${secrets[at + 1]}" "${secrets[at + 2]}" 2>/dev/null); then
+    if ! text=$(read_secret "${secrets[at + 1]}" "${secrets[at + 2]}" 2>/dev/null); then
       problem "${secrets[at]} stands for a secret, but the $where is missing or empty."
-    elif ! is_carried "$text"; then
+    elif ! is_storable_in_cib "$text"; then
       problem "Pacemaker cannot store the secret in the $where. It loses control characters, and it loses &, < and" \
         "double quotes that follow a non-ASCII character."
     fi
   done
 }
 
-# A text as the value of an attribute in XML. Replacements in ${...} treat & and quotes differently from bash to bash.
-in_xml() { # TEXT
+# Escapes text for an XML attribute. It uses sed, because bash releases differ in how ${...} replaces & and quotes.
+escape_xml() { # TEXT
   sed 's/&/\&amp;/g; s/</\&lt;/g; s/"/\&quot;/g' <<<"$1"
 }
 
-# In a file, since everyone could read them on a command line.
-put_in_secrets() { # FROM TO
+# The secrets are written into a file, because every user could read them in a command line.
+insert_secrets() { # FROM TO
   local text at word secret
   check_secrets
   stop_at_problems "The cluster has not been changed."
@@ -48,7 +48,7 @@ put_in_secrets() { # FROM TO
   for ((at = 0; at < ${#secrets[@]}; at += 3)); do
     word=\"${secrets[at]}\"
     if [[ $text != *"$word"* ]]; then continue; fi
-    secret=$(in_xml "$(secret_from "${secrets[at + 1]}" "${secrets[at + 2]}")")
+    secret=$(escape_xml "$(read_secret "${secrets[at + 1]}" "${secrets[at + 2]}")")
     text=${text%%"$word"*}\"$secret\"${text#*"$word"}
   done
   (umask 077 && printf '%s\n' "$text" >"$2")

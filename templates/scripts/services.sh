@@ -1,7 +1,7 @@
-# Services that the cluster runs: those of systemd must start and stop with it alone.
+# This part handles the services that the cluster runs. Only the cluster may start and stop their systemd units.
 
-# The units that the cluster runs on a node, one a line.
-units_on() { # NODE
+# Prints the systemd units that the cluster runs on a node, one per line.
+list_cluster_units() { # NODE
   local id unit around
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != systemd:* ]]; then continue; fi
@@ -13,19 +13,19 @@ units_on() { # NODE
   done
 }
 
-hooks[more_needs]+=' check_units'
+hooks[preflight]+=' check_units'
 
 check_units() {
-  local node key unit more said
+  local node key unit more node_output
   for node in "${reachable_nodes[@]}"; do
-    # shellcheck disable=SC2046 # names of units
-    said=$(on "$node" node_unit_facts $(units_on "$node")) ||
+    # shellcheck disable=SC2046 # one word for each unit
+    node_output=$(on_node "$node" node_list_unit_findings $(list_cluster_units "$node")) ||
       die "$node does not report the state of its systemd units."
-    while read -r key unit more; do judge_unit "$node" "$key" "$unit" "$more"; done <<<"$said"
+    while read -r key unit more; do report_unit_finding "$node" "$key" "$unit" "$more"; done <<<"$node_output"
   done
 }
 
-judge_unit() { # NODE KEY UNIT MORE
+report_unit_finding() { # NODE KEY UNIT MORE
   case $2 in
     missing) problem "$1 has no unit $3, which the cluster must run there." ;;
     alias)
@@ -58,8 +58,8 @@ judge_unit() { # NODE KEY UNIT MORE
   esac
 }
 
-# What is wrong with the units, `KEY UNIT [MORE]` a line.
-node_unit_facts() { # UNIT...
+# Prints a line `KEY UNIT [DETAIL]` for each unit that is not ready to be run by the cluster.
+node_list_unit_findings() { # UNIT...
   local unit key value real
   local -A is
   for unit in "$@"; do
@@ -69,12 +69,12 @@ node_unit_facts() { # UNIT...
     done < <(systemctl show \
       --property=Id,LoadState,ActiveState,UnitFileState,Type,MainPID,RemainAfterExit,ExecStart "$unit")
     if [[ ${is[LoadState]:-} == not-found ]]; then
-      real=$(node_unit_behind "$unit")
+      real=$(node_resolve_unit_alias "$unit")
       if [[ -n $real ]]; then printf 'alias %s %s\n' "$unit" "$real"; else printf 'missing %s\n' "$unit"; fi
     elif [[ ${is[Id]:-$unit} != "$unit" ]]; then
       printf 'alias %s %s\n' "$unit" "${is[Id]}"
     elif [[ ${is[Type]:-} == oneshot && ${is[ExecStart]:-} == *'path='*'/true ;'* ]]; then
-      # Debian's postgresql, postfix and openvpn: the work is done by instances of a template.
+      # Debian's postgresql, postfix and openvpn units are like this. Instances of a template unit do the real work.
       real=$(systemctl list-units --plain --no-legend --state=active "${unit%.service}@*" | awk '{ print $1 }' | xargs)
       printf 'empty %s %s\n' "$unit" "$real"
     elif [[ ${is[Type]:-} == oneshot ]] ||
@@ -88,29 +88,29 @@ node_unit_facts() { # UNIT...
   done
 }
 
-# The unit that has this name as another one while it is enabled.
-node_unit_behind() { # UNIT
+# Prints the unit that declares this name as an alias. systemd resolves an alias only while that unit is enabled.
+node_resolve_unit_alias() { # UNIT
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-hooks[at_end]+=' give_back_units'
+hooks[at_end]+=' restore_units'
 
-# What was disabled for the cluster's sake is enabled where a backup has seen it so, and started: without the addresses
-# it may have been stopped. It may have been disabled before any backup: then only the administrator knows. What
-# Keepalived's notify scripts start and stop is theirs again.
-give_back_units() {
+# Enables and starts each disabled unit that the backup lists as enabled. A unit that Keepalived's notify scripts
+# control is not started. If the backup does not list a unit, only the administrator can decide, so a warning is
+# printed.
+restore_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do
-    for unit in $(units_on "$node"); do
+    for unit in $(list_cluster_units "$node"); do
       if [[ $dry_run == yes ]]; then
         say "+ enable $unit on $node if it was enabled before the migration"
-      elif [[ $(on "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then
+      elif [[ $(on_node "$node" systemctl show --property=UnitFileState "$unit") != UnitFileState=disabled ]]; then
         continue
       elif grep -qsxF "$unit enabled" "$WORK_DIR/backup/$node/services"; then
         if [[ " ${plan[notified_units]} " == *" $unit "* ]]; then
-          run on "$node" systemctl enable "$unit"
+          run on_node "$node" systemctl enable "$unit"
         else
-          run on "$node" systemctl enable --now "$unit"
+          run on_node "$node" systemctl enable --now "$unit"
         fi
       elif [[ " ${plan[notified_units]} " != *" $unit "* ]]; then
         warn "The cluster no longer runs $unit on $node, and systemd does not start it at boot. If systemd did so" \

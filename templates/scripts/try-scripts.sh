@@ -1,25 +1,25 @@
-# Check and notify scripts: finds those that would cause an outage at the cutover, while Keepalived still runs.
-hooks[before_stop]+=' try_scripts'
+# This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
+hooks[before_stop]+=' test_run_checks'
 hooks[when_managed]+=' wait_for_first_results'
 
 # Pacemaker runs no check before Keepalived is killed. A check that works only under Keepalived would then take the VIP
 # down. So each check runs once on the node whose VIPs depend on it.
-try_scripts() {
+test_run_checks() {
   local item id group node name words
-  ask_each "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
-  tell_answers
+  query_nodes "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
+  report_findings
   for item in $(list_check_attributes); do
     id=${plan["tracker $item"]}
-    # With `weight 0 reverse` it is success that forbids a node.
+    # A check with `weight 0 reverse` is skipped, because its success is what bans a node.
     if [[ ${plan["bad $item"]} != 1 ]]; then continue; fi
-    for node in $(for group in ${plan["needed $item"]}; do echo "${owner_of[$group]:-}"; done | sort -u); do
+    for node in $(for group in ${plan["needed $item"]}; do echo "${active_node[$group]:-}"; done | sort -u); do
       if ! is_reachable "$node" || [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
       words=()
       for name in command user group timeout; do
         words+=("${parameter_of["$id $name@$node"]:-${parameter_of["$id $name"]:-}}")
       done
-      ask_each "$node" node_try_check "$id" "${words[@]}"
-      tell_answers
+      query_nodes "$node" node_test_run_check "$id" "${words[@]}"
+      report_findings
     done
   done
 }
@@ -32,19 +32,19 @@ list_check_attributes() {
   done
 }
 
-# A node whose check has not reported yet loses points, so the groups stay pinned until slow checks have a result.
+# A node is penalised until its checks have reported, so the groups stay pinned until slow checks have a result.
 wait_for_first_results() {
   local item id node seconds began=$SECONDS
   if [[ $dry_run == yes ]]; then return 0; fi
-  read_cluster "$this_node"
+  read_cluster_status "$this_node"
   for item in $(list_check_attributes); do
     id=${plan["tracker $item"]}
     seconds=${parameter_of["$id timeout"]:-10}
     for node in "${nodes[@]}"; do
       if [[ -n ${plan["avoids $id-clone $node"]:-} ]]; then continue; fi
-      while [[ $(state_on "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
+      while [[ $(get_check_state "$item" "$node") == 'not known' ]] && ((SECONDS < began + ${seconds%.*} + 10)); do
         sleep 1
-        read_cluster "$this_node"
+        read_cluster_status "$this_node"
       done
     done
   done
@@ -64,7 +64,7 @@ node_find_foreground_scripts() { # UNIT
 }
 
 # Prints a problem if the check fails now, or would fail without Keepalived.
-node_try_check() { # ID COMMAND USER GROUP TIMEOUT
+node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
   local words file status=0 user=${3:-root}
   # kp2pcm has quoted each word of the command.
   eval "words=($2)"
@@ -123,13 +123,13 @@ node_check_needed_files() {
   done
 }
 
-# As Keepalived runs a script, with its user's group alone.
+# Checks that a file is accessible to its user with only that user's group, which is how Keepalived runs a script.
 node_check_file() { # USER GROUP run|read|look FILE
   local reason user=${1:-root} sign=-x file=$4
   if [[ -z $1 ]] && id -u keepalived_script >/dev/null 2>&1; then user=keepalived_script; fi
   if [[ $3 == read ]]; then sign=-r; fi
   if [[ $file != */* ]]; then file=$(type -P -- "$file" || true); fi
-  if ! node_look_into "$3" "$file"; then return 0; fi
+  if ! node_scan_for_keepalived_calls "$3" "$file"; then return 0; fi
   if [[ ! -f $file ]]; then
     echo "problem there is no $4. Install it, or remove it from the configuration and translate again."
   elif ! id -- "$user" >/dev/null 2>&1; then
@@ -144,8 +144,9 @@ node_check_file() { # USER GROUP run|read|look FILE
   fi
 }
 
-# What a script does to Keepalived, by the expressions that src/keepalived/tracking/keepalived-calls.ts has too.
-node_look_into() { # run|read|look FILE
+# Reports the lines of a script that start or stop Keepalived. Fails for `look`, which needs no further checks. kp2pcm
+# uses the same expressions in src/keepalived/tracking/keepalived-calls.ts.
+node_scan_for_keepalived_calls() { # run|read|look FILE
   local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
   local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of
   # shellcheck disable=SC2016 # it looks for $(

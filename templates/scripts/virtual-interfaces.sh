@@ -1,10 +1,10 @@
-# Addresses on interfaces that Keepalived has made (use_vmac, use_ipvlan): the plan has them on the base interface.
+# This part moves VIPs from the interfaces that Keepalived has created (use_vmac, use_ipvlan) to the base interface.
 declare -A found_on=()
 
-# An address where Keepalived has it and the plan does not want it. Whether to continue is for the administrator to say.
-note_virtual_interface() { # RESOURCE NODE FAULT
+# Reports a VIP that must leave Keepalived's interface. The administrator has to accept that with --accept-new-mac.
+check_virtual_interface() { # RESOURCE NODE FAULT
   local consequence interface more='' planned=${plan["place $1 $2"]}
-  interface=$(misplaced "$1" "$2")
+  interface=$(list_wrong_interfaces "$1" "$2")
   if [[ ${interface#*/} != "${planned#*/} " ]]; then
     problem "${plan["group $1"]}: $3."
     return 0
@@ -26,42 +26,44 @@ note_virtual_interface() { # RESOURCE NODE FAULT
   fi
 }
 
-hooks[as_if]+=' found_in_new_place'
+hooks[simulate_options]+=' assume_vips_on_base_interface'
 hooks[after_stop]+=' leave_virtual_interfaces'
 
-# A real cluster does not restart those that change their interface.
-found_in_new_place() {
+# The simulation must treat these VIPs as running, because the real cluster does not restart them.
+assume_vips_on_base_interface() {
   local id
-  for id in "${!found_on[@]}"; do printf '%s\n' --op-inject "${id}_monitor_0@${owner_of[${plan["group $id"]}]}=0"; done
+  for id in "${!found_on[@]}"; do
+    printf '%s\n' --op-inject "${id}_monitor_0@${active_node[${plan["group $id"]}]}=0"
+  done
 }
 
-# Keepalived has ended, and its interfaces and their addresses are still there.
+# Moves the VIPs and deletes Keepalived's interfaces, which are still there after Keepalived has been killed.
 leave_virtual_interfaces() {
   local resource node owner key names=("${found_on[@]}")
   local -A leaves=()
   for resource in "${!leaving[@]}"; do
-    owner=${owner_of[${plan["group $resource"]}]}
+    owner=${active_node[${plan["group $resource"]}]}
     leaves[$owner]+=" $resource ${parameter_of["$resource ip"]} ${plan["place $resource $owner"]%/*}"
   done
   # shellcheck disable=SC2086 # three words for each address
-  for node in "${!leaves[@]}"; do run on "$node" node_leave_virtual_interfaces ${leaves[$node]}; done
-  # In state BACKUP Keepalived had them too.
+  for node in "${!leaves[@]}"; do run on_node "$node" node_leave_virtual_interfaces ${leaves[$node]}; done
+  # Keepalived also creates these interfaces on BACKUP nodes, so they are deleted on every node.
   for key in "${!parameter_of[@]}"; do
     if [[ "${plan["agent ${key%% *}"]:-} $key" == 'ocf:kp2pcm:vmac '*' interface'* ]]; then
       names+=("${parameter_of[$key]}")
     fi
   done
-  if ((${#names[@]} > 0)); then run on_each "${nodes[*]}" node_delete_unused "${names[@]}"; fi
+  if ((${#names[@]} > 0)); then run on_nodes "${nodes[*]}" node_delete_unused_interfaces "${names[@]}"; fi
 }
 
-# While both interfaces have the addresses the node answers on both, so that nothing is lost. Once the new one has all,
-# the others stop answering ARP (arp_ignore 8) and are taken away a second later.
+# Each VIP is first added to the new interface, so that no packet is lost. The old interfaces then stop answering ARP
+# (arp_ignore 8), and are deleted a second later.
 node_leave_virtual_interfaces() { # RESOURCE ADDRESS INTERFACE...
   local words=("$@") at old length places=()
   for ((at = 0; at < $#; at += 3)); do
     read -r old length < <(ip -o addr show to "${words[at + 1]}" | awk -v new="${words[at + 2]}" '
       $2 != new && $2 != "lo" { split($5 == "peer" ? $6 : $4, place, "/"); print $2, place[2]; exit }') || continue
-    # In the environment, since a parameter by a rule for one node is not looked up here.
+    # The interface is passed in the environment, because --force-start does not evaluate per-node rules.
     OCF_RESKEY_nic=${words[at + 2]} crm_resource --force-start --resource "${words[at]}"
     if [[ -z $(ip -o addr show dev "${words[at + 2]}" to "${words[at + 1]}") ]]; then return 1; fi
     places+=("${words[at + 1]}" "$old/$length")
@@ -70,13 +72,13 @@ node_leave_virtual_interfaces() { # RESOURCE ADDRESS INTERFACE...
   sleep 1.2
   for ((at = 0; at < ${#places[@]}; at += 2)); do
     node_remove_address "${places[@]:at:2}"
-    node_delete_unused "${places[at + 1]%/*}"
+    node_delete_unused_interfaces "${places[at + 1]%/*}"
   done
-  # Of those that are left.
+  # Interfaces that were not deleted get their arp_ignore setting back.
   node_restore_arp_ignore
 }
 
-node_delete_unused() { # INTERFACE...
+node_delete_unused_interfaces() { # INTERFACE...
   local interface
   for interface in "$@"; do
     if ip link show dev "$interface" >/dev/null 2>&1 &&

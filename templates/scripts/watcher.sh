@@ -1,13 +1,14 @@
-# The watcher of the fast profile reacts to links and to deleted VIPs. Pacemaker notices its death only at a monitor.
+# The watcher of the fast profile reacts to lost links and deleted VIPs. Pacemaker notices a dead watcher only at the
+# next monitor operation.
 hooks[more_checks]+=' check_watchers'
 
 check_watchers() {
   local node
   for node in "${reachable_nodes[@]}"; do
     if [[ ${pacemaker["node $node"]:-} != online ]] || ! needs_watcher "$node"; then continue; fi
-    judge "the watcher runs on $node" \
+    report_check "the watcher runs on $node" \
       "the watcher is dead or hangs on $node, so a lost link moves no VIP. See systemctl status kp2pcm-watcher" \
-      on "$node" node_has_live_watcher
+      on_node "$node" node_has_live_watcher
   done
 }
 

@@ -1,15 +1,14 @@
-# This script carries rollback.sh and check.sh. It puts them together from its own first page, the parts that they share
-# with it, and their own parts at the end of this file.
+# migrate.sh contains rollback.sh and check.sh. It assembles them from its own first page, from the parts that they
+# share with it, and from their own parts at the end of this file.
 
-# The rollback.sh that goes to every node.
-rollback_script=
+rollback_script= # This file is copied to every node.
 
-# Prints the lines of the first page that all scripts share. A value of the plan may contain the line that ends them.
-print_shared_page() { # NUMBER-OF-THAT-LINE
+# Prints the lines of the first page that all scripts share. The Nth line that begins with CLUSTER_NAME= ends them.
+print_shared_page() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# Of two equal headings the last one counts, because a file of the plan may contain any line.
+# If a heading appears twice, the last one counts, because a file embedded in the first page may contain any line.
 print_parts() { # NAME...
   local name
   for name in "$@"; do
@@ -20,7 +19,7 @@ print_parts() { # NAME...
   done
 }
 
-is_of_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
+belongs_to_this_plan() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
 
 # Copies the scripts of this plan to $scratch/scripts. A script that is read from a pipe cannot copy itself.
 gather_scripts() {
@@ -29,23 +28,24 @@ gather_scripts() {
   if declare -F fill_in_names >/dev/null; then fill=fill_in_names; fi
   mkdir "$scratch/scripts"
   rollback_script=${option[rollback]:-$here/rollback.sh}
-  if is_of_this_plan "$0"; then
+  if belongs_to_this_plan "$0"; then
     "$fill" <"$0" >"$scratch/scripts/migrate.sh"
     print_check_script | "$fill" >"$scratch/scripts/check.sh"
-    # An output directory of kp2pcm has a rollback.sh already, which may have been reviewed or edited.
-    if [[ -z ${option[rollback]:-} ]] && ! { [[ -e $here/kp2pcm.sha256 ]] && is_of_this_plan "$rollback_script"; }; then
+    # An output directory of kp2pcm already has a rollback.sh, which is used because it may have been reviewed or
+    # edited.
+    if [[ -z ${option[rollback]:-} ]] &&
+      ! { [[ -e $here/kp2pcm.sha256 ]] && belongs_to_this_plan "$rollback_script"; }; then
       rollback_script=$scratch/rollback.sh
       print_rollback_script >"$rollback_script"
     fi
   fi
-  if is_of_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
-  if is_of_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
+  if belongs_to_this_plan "$rollback_script"; then "$fill" <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
+  if belongs_to_this_plan "$here/backup.sh"; then "$fill" <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
 }
 
-# The rollback must be available before anything of Keepalived is stopped.
 check_rollback_script() {
-  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! wanted cutover; then return 0; fi
-  if is_of_this_plan "$rollback_script"; then
+  if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! is_step_selected cutover; then return 0; fi
+  if belongs_to_this_plan "$rollback_script"; then
     bash -n "$rollback_script" || problem "The rollback script has a syntax error. See above."
   elif [[ -z ${option[rollback]:-} ]]; then
     problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."
@@ -56,7 +56,7 @@ check_rollback_script() {
   fi
 }
 
-# Writes rollback.sh beside this script. Another file with that name is kept as rollback.sh.1, or with the next number.
+# Writes rollback.sh beside this script. A different file of that name is renamed to rollback.sh.1, .2 and so on.
 write_rollback_script() {
   local target number=1 source=$scratch/scripts/rollback.sh
   target=$(dirname -- "$0")/rollback.sh
@@ -76,7 +76,7 @@ write_rollback_script() {
 
 check_rollback_on_nodes() {
   if [[ ! -e $scratch/scripts/rollback.sh || -n ${option["no-rollback"]:-} ]]; then return 0; fi
-  if ! on_each "${nodes[*]}" test -s "$WORK_DIR/scripts/rollback.sh"; then
+  if ! on_nodes "${nodes[*]}" test -s "$WORK_DIR/scripts/rollback.sh"; then
     die "Not every node has $WORK_DIR/scripts/rollback.sh. Is a disk full? Keepalived has not been touched."
   fi
 }

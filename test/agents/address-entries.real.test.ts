@@ -132,9 +132,9 @@ function onNode(host: RoutingHost, plan: Plan, command: string) {
   return host.run(['bash', '--norc', '-c', text]);
 }
 
-/** Where they are, as node_make_room takes them. */
+/** Where they are, as node_move_vips_to_lo takes them. */
 const makeRoom = (keys: string) =>
-  `node_make_room $(node_find_addresses ${keys} | sed -E 's: ([0-9]+)$:/\\1:')`;
+  `node_move_vips_to_lo $(node_find_addresses ${keys} | sed -E 's: ([0-9]+)$:/\\1:')`;
 
 describe.skipIf(!isPossible)('the scripts and an address with a peer', () => {
   it('find it with the length of its peer, and take it away', async () => {

@@ -66,10 +66,10 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
         return spawnSync('nsenter', ['-t', `${client.pid}`, '-n', ...ping]).status === 0;
       });
     expect(answers()).toEqual([true, true]);
-    onNode(host, `node_make_room ${held[0]} eth0/24 ${held[1]} eth0/64`);
+    onNode(host, `node_move_vips_to_lo ${held[0]} eth0/24 ${held[1]} eth0/64`);
     expect(host.run(['ip', '-o', 'address', 'show', 'dev', 'eth0']).output).not.toMatch(/198\.51|db8:9/);
     expect(answers()).toEqual([true, true]);
-    onNode(host, `node_release ${held.join(' ')}`);
+    onNode(host, `node_remove_placeholders ${held.join(' ')}`);
     expect(found()).toEqual(alone);
   });
 
@@ -91,13 +91,13 @@ describe.skipIf(!isPossible || !requireTool('ping'))('a placeholder', () => {
       '-c',
       'cd /proc/sys/net/ipv4/conf; echo 1 >all/arp_ignore; echo 0 >eth0/promote_secondaries',
     ]);
-    onNode(host, 'node_make_room 198.51.100.10 eth0/24');
+    onNode(host, 'node_move_vips_to_lo 198.51.100.10 eth0/24');
     // As a second run begins.
     onNode(host, 'node_restore_arp_ignore');
     const ping = ['ping', '-q', '-c', '1', '-W', '1'];
     for (const address of ['198.51.100.10', '198.51.100.11'])
       expect(spawnSync('nsenter', ['-t', `${client.pid}`, '-n', ...ping, address]).status, address).toBe(0);
-    onNode(host, 'node_release 198.51.100.10');
+    onNode(host, 'node_remove_placeholders 198.51.100.10');
     expect(read()).toBe('1\n0\n');
   });
 

@@ -58,7 +58,7 @@ describe.skipIf(!ownJudge())('the real keepalived, told to stop while it balance
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const here = (name: string) => fileURLToPath(new URL(name, import.meta.url));
   const plan = planOf('lvs/kept-checker');
-  const names = ['kill_asleep', 'find_addresses', 'signal', 'wait_for_end'];
+  const names = ['suspend_and_kill', 'find_addresses', 'signal_unit', 'wait_until_stopped'];
   const functions = names.map((end) => functionOf(plan, `node_${end}`, 'migrate.sh'));
   mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'functions'), functions.join('\n'));

@@ -32,7 +32,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
       world.lay('resource.d/heartbeat/IPaddr2', agent);
       const file = join(folder, 'changed.xml');
       writeFileSync(file, machine.reachWithPcs(plan).cib);
-      const commands = `OCF_ROOT='${world.folder}'; leave_links_to_the_plan '${file}'`;
+      const commands = `OCF_ROOT='${world.folder}'; disable_link_status_check '${file}'`;
       expect(world.call('migrate.sh', commands).status).toBe(0);
       return contentOfCib(machine.accept(readFileSync(file, 'utf8'))).resources as Primitive[];
     } finally {

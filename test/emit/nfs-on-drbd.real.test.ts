@@ -95,7 +95,7 @@ describe.skipIf(!['pcs', 'crm_simulate'].every(requireTool))('an NFS server on D
     const world = new StubWorld(plan);
     const { output } = world.call(
       'migrate.sh',
-      'changing=no; set_owner VI_1 lb1; assume_standby_servers_stopped',
+      'changing=no; set_active_node VI_1 lb1; assume_standby_servers_stopped',
     );
     world.remove();
     const predict = (...options: string[]) =>

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { requiredBy } from '../../src/emit/script-needs.ts';
 import { requireTool } from '../require-tool.ts';
 
-/** What a plan with this agent needs, besides what templates/scripts/needs.sh has for all. */
+/** What a plan with this agent needs, besides what templates/scripts/packages.sh has for all. */
 function needed(agent: string, list: 'requirements' | 'debian' | 'fedora'): string[] {
   const program = `set -euo pipefail
     . templates/scripts/plan.sh
-    . templates/scripts/needs.sh
+    . templates/scripts/packages.sh
     "$@"
     echo "\${${list === 'requirements' ? 'requirements[*]' : `plan[${list}]`}}"`;
   const calls = requiredBy([agent]);

@@ -7,7 +7,7 @@ function said(readAs: Release, installed: string): string {
   const { from, before = '' } = releasesAlike(readAs);
   // All else that the function asks is in order.
   const program = `set -euo pipefail
-    node_lacks() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }
+    node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }
     firewall-cmd() { false; }
     keepalived() { echo 'Keepalived v${installed} (01/01,2024)'; }
     . templates/scripts/preflight.sh

@@ -33,11 +33,11 @@ it.skipIf(!requireTool('cibadmin'))(
     const env = { ...process.env, CIB_file: file };
     const program = `set -euo pipefail
       for part in run nodes plan remove-plan leave-cluster; do . "templates/scripts/$part.sh"; done
-      node_forget_resources() { :; }
+      node_clear_resource_history() { :; }
       ids=$(grep -oE '<(primitive|group|clone) id="[^"]*' "$CIB_file" | cut -d '"' -f 2 | grep -vx db | xargs)
       run() { "\${@:3}"; }
       planned_ids=($ids)
-      end_moves
+      clear_manual_moves
       grep -o 'cli-[^"]*' "$CIB_file"
       node_remove_plan "$ids"
       crm_verify --xml-file "$CIB_file"`;

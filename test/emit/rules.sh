@@ -271,7 +271,7 @@ answer_call() { # ARGUMENT...
 # on. `answers` is their directory.
 answer_again() { # "NODE NODE..." COMMAND...
   local asked="$*" file
-  if [[ " node_look node_preflight node_check_keepalived " != *" $2 "* ]]; then return 1; fi
+  if [[ " node_print_facts node_preflight node_check_keepalived " != *" $2 "* ]]; then return 1; fi
   for file in "$STUB_WORLD"/{addresses,planned,primitives,maintenance-mode,pins,split} \
     "$STUB_WORLD"/{on/*,boot/*,corosync/*/*,stored/*,work/backup/*/complaints}; do
     if [[ -s $file ]]; then asked+=" $file $(<"$file")"; fi
@@ -279,11 +279,11 @@ answer_again() { # "NODE NODE..." COMMAND...
   asked=${asked//"$STUB_WORLD"/}
   for file in "$answers/${#asked}"-*.asked; do
     if [[ -e $file && $(<"$file") == "$asked" ]]; then
-      said=$(<"${file%.asked}")
+      node_output=$(<"${file%.asked}")
       return 0
     fi
   done
-  said=$(on_each "$@" | sort -sk 1,1) || return 1
+  node_output=$(on_nodes "$@" | sort -sk 1,1) || return 1
   file=$answers/${#asked}-$BASHPID
-  { printf %s "$said" >"$file" && printf %s "$asked" >"$file.asked"; } 2>/dev/null || true
+  { printf %s "$node_output" >"$file" && printf %s "$asked" >"$file.asked"; } 2>/dev/null || true
 }

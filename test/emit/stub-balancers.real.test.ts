@@ -36,8 +36,8 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
     const starts = lines.filter((line) => line.includes('node_start_checker'));
     expect(starts).toEqual([
-      `+ on dir1 node_start_checker ${checker}`,
-      `+ on dir2 node_start_checker ${checker}`,
+      `+ on_node dir1 node_start_checker ${checker}`,
+      `+ on_node dir2 node_start_checker ${checker}`,
     ]);
     const lastStop = lines.findLastIndex((line) =>
       /disable --now keepalived\.service|then SIGKILL|node_stop_but/.test(line),
@@ -72,7 +72,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
       'disabled',
       /^NOT OK {2}keepalived-checker\.service would not start at the next boot of (\S+)$/gm,
     ],
-    ['inactive', 'disabled', /^NOT OK {2}keepalived-checker\.service does not run on (\S+): /gm],
+    ['inactive', 'disabled', /^NOT OK {2}keepalived-checker\.service does not run on (\S+), /gm],
   ])('check the checkers of the nodes that balance: %s and %s', (active, enabled, message) => {
     const { world } = worldOf('lvs/kept-checker');
     world.layUnit(active, enabled);
@@ -98,7 +98,7 @@ describe('scripts of nodes that balance, with stubs for their tools', () => {
   it('end ldirectord before Keepalived comes back, and have no unit for it', () => {
     const { world } = worldOf('lvs/ldirectord');
     const { output } = world.run('rollback.sh', ['--dry-run']);
-    expect(output).toMatch(/node_end_ldirectord[\s\S]*start keepalived\.service/);
+    expect(output).toMatch(/node_kill_ldirectord[\s\S]*start keepalived\.service/);
     expect(world.run('migrate.sh', ['--dry-run']).output).not.toContain(checker);
   });
 });

@@ -78,7 +78,7 @@ describe('a change of the plan', () => {
 check_nodes() { ${more}; }
 step_preflight`,
       );
-    const { status, output } = preflight('says["lb1 starter"]=haproxy.service');
+    const { status, output } = preflight('facts["lb1 starter"]=haproxy.service');
     expect(output.match(/(?<=^!! ).*/gm)).toEqual([
       expect.stringMatching(/^lb1: systemd starts keepalived\.service with haproxy\.service too/),
       'Keepalived would start at the next boot of lb2: systemctl disable keepalived.service',
@@ -121,7 +121,7 @@ step_preflight`,
     // Here the nodes share them.
     world.edit(
       'migrate.sh',
-      /^node_end_earlier_notes\(\) \{.*/m,
+      /^node_retire_legacy_state\(\) \{.*/m,
       '$&\n  if [[ $this_node != lb1 ]]; then return 0; fi',
     );
     killBefore(world, "'systemctl is-active --quiet pacemaker.service'");
@@ -163,14 +163,14 @@ describe('an address that a change moves', () => {
   it('stays where it is until Pacemaker may start it elsewhere', () => {
     const world = moving();
     world.lay('maintenance-mode', 'true\n');
-    const others = 'note_plan share_notes hold_still give_cluster node_forget_resources remove_pins';
+    const others = 'record_plan_on_nodes distribute_state start_maintenance apply_cib_patch node_clear_resource_history remove_pins';
     const { status, output } = world.call(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 for each in ${others}; do eval "$each() { :; }"; done
 mkdir "$WORK_DIR" && touch "$scratch/planned.xml"
-read_places
-push_change`,
+read_recorded_vips
+apply_change`,
     );
     expect(status, output).toBe(0);
     const [managed, removed] = ['maintenance-mode --update false', `addr del ${address}`].map((end) =>
@@ -187,9 +187,9 @@ push_change`,
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD
 merge_plans() { echo 'group VI_1 192.0.2.1'; }
-read_cluster lb1
+read_cluster_status lb1
 compare_with_cluster
-echo "\${owner_of[*]}"`,
+echo "\${active_node[*]}"`,
     );
     expect(output).toBe('lb2\n');
   });
@@ -201,7 +201,7 @@ echo "\${owner_of[*]}"`,
     world.lay('status', status);
     world.lay('forgotten', status.replaceAll(/(role="Started">)\n<node.*/g, '$1'));
     world.lay('hook', 'if [[ $name == sleep ]]; then cp "$STUB_WORLD/forgotten" "$STUB_WORLD/status"; fi\n');
-    expect(world.call('migrate.sh', 'node_forget_resources VI_1')).toMatchObject({ status: 0 });
+    expect(world.call('migrate.sh', 'node_clear_resource_history VI_1')).toMatchObject({ status: 0 });
     expect(world.calls('sleep')).toHaveLength(1);
     // It would wait for the old check, which cannot stop in maintenance mode.
     expect(world.calls('crm_resource').flatMap(({ words }) => words)).not.toContain('--wait');
@@ -209,7 +209,7 @@ echo "\${owner_of[*]}"`,
 
   it('is announced by a simulation in which a node that joins is up', () => {
     const world = moving();
-    world.call('migrate.sh', `this_node=lb1 cluster[missing]='lb2 ' scratch=$STUB_WORLD\ntell_addresses`);
+    world.call('migrate.sh', `this_node=lb1 cluster[missing]='lb2 ' scratch=$STUB_WORLD\nreport_vip_changes`);
     expect(world.calls('crm_simulate')[0]?.words.join(' ')).toMatch(/first\.xml --node-up lb2 /);
   });
 });

@@ -107,7 +107,7 @@ describe('migrate.sh sets in an empty cluster', () => {
     expect(
       world.call(
         'migrate.sh',
-        'keeps_properties=yes\nset_properties stonith-enabled=false no-quorum-policy=ignore\nrun_queued',
+        'keeps_properties=yes\nset_properties stonith-enabled=false no-quorum-policy=ignore\nrun_queued_commands',
       ).status,
     ).toBe(0);
     expect(world.calls('pcs').flatMap(({ words }) => words.slice(4))).toEqual(expected);
@@ -161,7 +161,7 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
   world.layCluster({ name: 'db' });
   const notes = (commands: string) =>
     world
-      .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\nlook\n${commands}`)
+      .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\ncollect_node_facts\n${commands}`)
       .output.match(/(?<=^note {4}).*/gm);
   const named = (cure: string) =>
     ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf uses the name ${node}, .* ${cure}`));
@@ -173,11 +173,11 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
     expect(notes(commands)).toEqual([...named('pcs cluster sync$'), rewritten('lb2')]);
   world.lay('etc/lb1/cloud.cfg.d/99.cfg', 'manage_etc_hosts: true\n');
   world.lay('etc/lb2/cloud-init.disabled', '');
-  expect(notes('made_here() { :; }\ntell_names')).toEqual([
+  expect(notes('is_our_cluster() { :; }\nreport_corosync_names')).toEqual([
     ...named('Run migrate.sh again'),
     rewritten('lb1'),
   ]);
-  expect(notes('says["lb1 address"]="192.0.2.1 fd00::2"\ntell_names')).toBeNull();
+  expect(notes('facts["lb1 address"]="192.0.2.1 fd00::2"\nreport_corosync_names')).toBeNull();
 });
 
 describe('the token and the links', () => {
@@ -203,10 +203,10 @@ describe('the token and the links', () => {
     const changes = () => {
       world.lay('calls', '');
       const compare = `this_node=lb1 reachable_nodes=(lb1 lb2)
-made_here() { :; }
-for_each_command cluster note_cluster_command
-look
-compare_token`;
+is_our_cluster() { :; }
+for_each_command cluster record_cluster_command
+collect_node_facts
+update_corosync_settings`;
       world.call('migrate.sh', compare);
       return world.clusterCommands();
     };
@@ -234,7 +234,7 @@ compare_token`;
       'migrate.sh',
       `dry_run=yes links_of=()
 set_up_command=(pcs cluster setup lb1 lb1 lb2 transport knet totem token=1318 --enable)
-make_cluster`,
+create_cluster`,
     );
     expect(output).toContain(
       '+ pcs cluster setup lb1 lb1 addr=192.0.2.1 lb2 addr=192.0.2.2 transport knet totem token=1318 --enable\n',

@@ -235,7 +235,7 @@ it('backup.sh notes which services systemd starts at boot, and rollback.sh enabl
   world.lay('haproxy.service', 'UnitFileState=disabled\n');
   // A second backup does not forget what the first has seen.
   expect(world.run('backup.sh', []).status).toBe(0);
-  const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\ngive_back_units');
+  const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\nrestore_units');
   expect(output).toMatch(/nginx\.service on lb2 .*: systemctl enable --now nginx\.service/);
   const enabled = world.calls('systemctl').filter(({ words }) => words[0] === 'enable');
   expect(enabled).toEqual([

@@ -187,7 +187,7 @@ describe('rollback.sh', () => {
     const world = pair();
     world.lay('maintenance-mode', 'true\n');
     world.lay('primitives', '<primitive id="VI_1_ip1">\n<primitive id="db">\n');
-    world.edit('rollback.sh', /(node_forget_resources\(\)[^}]*)\{1\.\.50\}/, '$1{1..3}');
+    world.edit('rollback.sh', /(node_clear_resource_history\(\)[^}]*)\{1\.\.50\}/, '$1{1..3}');
     // Pacemaker says `removed` since 3.0.2.
     const orphan = (id: string, node: string, word = 'orphaned') =>
       `<resource id="${id}" role="Started" ${word}="true">\n<node name="${node}" id="1"/>\n</resource>\n`;

@@ -239,7 +239,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(status).toBe(0);
     const rollback = world.run('rollback.sh', ['--dry-run']).output;
     expect(rollback).toMatch(
-      /node_make_room fe80::50%eth0 eth0\/64 192\.0\.2\.50 eth0\/24 fe80::50%eth1 eth1\/64 192\.0\.2\.51%lo lo\/32$/m,
+      /node_move_vips_to_lo fe80::50%eth0 eth0\/64 192\.0\.2\.50 eth0\/24 fe80::50%eth1 eth1\/64 192\.0\.2\.51%lo lo\/32$/m,
     );
     world.lay('addresses', 'lb1 192.0.2.50 eth0 24\nlb1 192.0.2.51 lo 32\nlb1 fe80::50 eth1 128\n');
     const wrong = world.run('migrate.sh', ['--step', 'preflight']);

@@ -91,10 +91,10 @@ function inWorld(script: string): string {
       )
       .replaceAll('/run/resource-agents/', '$STUB_WORLD/states/')
       .replace(
-        /^(on_with_input\(\) \{).*$/m,
+        /^(on_node_with_input\(\) \{).*$/m,
         '$1\n  if [[ $KP_SSH == stand_in* ]]; then reach "$@"; return; fi',
       )
-      .replace(/^(ask_each\(\) \{).*$/m, '$1\n  if [[ -v answers ]] && answer_again "$@"; then return 0; fi')
+      .replace(/^(query_nodes\(\) \{).*$/m, '$1\n  if [[ -v answers ]] && answer_again "$@"; then return 0; fi')
       // A busy machine is not a node that does not answer.
       .replace('patience=2\n', 'patience=10\n')
       .replace('read -r -t 3 _', 'read -r -t 15 _')
@@ -102,7 +102,7 @@ function inWorld(script: string): string {
       .replace('unset -f pcs cibadmin', 'make_stand_ins')
       .replace('/#ocf//usr/lib/ocf/resource.d}', '/#ocf/$STUB_WORLD/agents}')
       .replace(/^(node_install_file\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1" "${@:2}"')
-      .replace(/^(node_take_notes\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/copies/$STUB_NODE" "${@:2}"')
+      .replace(/^(node_unpack_state\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/copies/$STUB_NODE" "${@:2}"')
   );
 }
 

@@ -36,7 +36,7 @@ describe('a node that fails', () => {
       'rollback.sh',
       `node_try() { if [[ $this_node == lb2 ]]; then return 3; fi; command sleep 0.3; }
 collect_node_functions
-if said=$(on_each 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo noticed; fi`,
+if said=$(on_nodes 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo noticed; fi`,
     );
     expect(tried.output).toBe('noticed\n');
   });
@@ -56,7 +56,7 @@ if said=$(on_each 'lb1 lb2 lb3 lb4' node_try | sort); then echo lost; else echo 
     const cut = 'cut() { head -c -9 | bash --norc -s; }; export -f cut';
     const { output } = world.call(
       'rollback.sh',
-      `${cut}\nthis_node=lb1 KP_SSH='eval cut #'\non lb2 ip addr del 192.0.2.10/32 dev lo || echo refused`,
+      `${cut}\nthis_node=lb1 KP_SSH='eval cut #'\non_node lb2 ip addr del 192.0.2.10/32 dev lo || echo refused`,
     );
     expect(output).toMatch(/refused/);
     expect(world.calls('ip')).toEqual([]);
@@ -181,7 +181,7 @@ describe.each(Object.entries(earlierChecks))('an archived rollback.sh of %s', (_
     );
     expect(begin(world).status).toBe(0);
     const end = (text: string) =>
-      world.call('migrate.sh', `node_end_earlier_notes "$STUB_WORLD/work" ${text}`).status;
+      world.call('migrate.sh', `node_retire_legacy_state "$STUB_WORLD/work" ${text}`).status;
     expect(end("'Run bash /var/lib/kp2pcm/cluster/scripts/rollback.sh'")).toBe(0);
     const refused = begin(world);
     expect(refused.status).toBe(1);
@@ -218,10 +218,10 @@ describe('the notes of the nodes', () => {
       utimesSync(join(world.folder, 'lb1/cluster', name), tomorrow, tomorrow);
     const { output } = world.call(
       'migrate.sh',
-      `eval "there_$(declare -f node_find_notes)"
-node_find_notes() { there_node_find_notes "$STUB_WORLD/$STUB_NODE/cluster"; }
+      `eval "there_$(declare -f node_describe_state)"
+node_describe_state() { there_node_find_notes "$STUB_WORLD/$STUB_NODE/cluster"; }
 this_node=lb1 reachable_nodes=(lb1 lb2)
-find_notes
+find_newest_state
 echo "\${newest[node]} \${newest[plan]}"`,
     );
     expect(output).toBe('lb2 newest\n');
@@ -234,8 +234,8 @@ echo "\${newest[node]} \${newest[plan]}"`,
     const { output } = world.call(
       'migrate.sh',
       `this_node=lb1
-node_give_notes "$STUB_WORLD/new" backup | head -c 5000 |
-  on_with_input /dev/stdin lb2 node_take_notes any backup 2>/dev/null || echo refused`,
+node_pack_state "$STUB_WORLD/new" backup | head -c 5000 |
+  on_node_with_input /dev/stdin lb2 node_unpack_state any backup 2>/dev/null || echo refused`,
     );
     expect(output).toBe('refused\n');
     expect(world.read('copies/lb2/backup/unit')).toBe('old\n');
@@ -245,7 +245,7 @@ node_give_notes "$STUB_WORLD/new" backup | head -c 5000 |
 it('what a .bashrc says on another node is not taken for an answer', () => {
   const { output } = pair().call(
     'rollback.sh',
-    `greet() { echo 'Welcome to lb2'; stand_in ssh "$@"; }\nthis_node=lb1 KP_SSH=greet\non lb2 echo answer`,
+    `greet() { echo 'Welcome to lb2'; stand_in ssh "$@"; }\nthis_node=lb1 KP_SSH=greet\non_node lb2 echo answer`,
   );
   expect(output).toBe('answer\n');
 });
@@ -257,7 +257,7 @@ it('where the connection is of a user with sudo, root runs the command and reads
 printf '#!/bin/sh\nexport STUB_USER=0\nshift\nexec "$@"\n' >"$sudo"
 chmod +x "$sudo"
 this_node=lb1 KP_SSH='eval STUB_USER=1000 bash --norc -s #'
-on_with_input <(echo input) lb2 eval 'echo "user $STUB_USER"; cat'`,
+on_node_with_input <(echo input) lb2 eval 'echo "user $STUB_USER"; cat'`,
   );
   expect(output).toBe('user 0\ninput\n');
 });
@@ -302,7 +302,7 @@ it.each([
   const { output } = pair().call(
     'migrate.sh',
     `crm_verify() { printf '%s\\n' 'error: something' '${said}'; return 78; }
-if is_valid --live-check; then echo 0; else echo 1; fi`,
+if is_cib_valid --live-check; then echo 0; else echo 1; fi`,
   );
   expect(output).toBe(`${expected}\n`);
 });

@@ -63,7 +63,7 @@ it('the preflight finds the same in a file on a node, and stops at a start', () 
     // A comment in another encoding does not hide the rest.
     writeFileSync(file, Buffer.from(`# \xb2\xe2\n${all.map(([line]) => line).join('\n')}\n`, 'latin1'));
     const program =
-      'set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh; node_look_into run "$1"';
+      'set -euo pipefail; declare -A hooks; . templates/scripts/try-scripts.sh; node_scan_for_keepalived_calls run "$1"';
     const said = execFileSync('bash', ['-c', program, 'bash', file], { encoding: 'utf8' });
     const found = said.split('\n').map((line) => line.replace(/(:\d+ \S+).*/, '$1'));
     const expected = all.flatMap(([, verb], index) => {

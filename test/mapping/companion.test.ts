@@ -142,7 +142,7 @@ function putIn(script: string, cib: string, env: Readonly<Record<string, string>
   const functions = script.replace(/\nmain "\$@"\n$/, '\n');
   // Longer than an argument may be.
   const file = join(folder, 'put-in.sh');
-  writeFileSync(file, `${functions}read_plan\nput_in_secrets "$1" "$2"\n`);
+  writeFileSync(file, `${functions}read_plan\ninsert_secrets "$1" "$2"\n`);
   execFileSync('bash', ['--norc', file, join(folder, 'cib.xml'), join(folder, 'out.xml')], {
     env,
     stdio: 'pipe',
@@ -194,7 +194,7 @@ describe('a secret', () => {
 
   it('is missed before anything is changed', () => {
     const script = scriptOf(plan, 'migrate.sh');
-    expect(script).toMatch(/^hooks\[more_needs\]\+=' check_secrets'$/m);
+    expect(script).toMatch(/^hooks\[preflight\]\+=' check_secrets'$/m);
     expect(() => putIn(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(/ has none/);
   });
 });

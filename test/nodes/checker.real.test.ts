@@ -28,7 +28,7 @@ const { plan } = planNodes(vrrpPair({ before: `${before.join('\n')}\n` }));
 
 /** Of three real servers one runs, one is silent, and one recovers while Keepalived is replaced. */
 const script = `cd ${folder}
-${['node_spare_failed_servers', 'node_give_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
+${['node_exclude_failed_servers', 'node_restore_weights'].map((name) => functionOf(plan, name, 'migrate.sh')).join('\n')}
 systemd-run() { timer=("\${@:3}"); }
 serve() { python3 -IS -c 'import socket, sys, time; s = socket.create_server((sys.argv[1], 80), backlog=999); time.sleep(999)' "$1" & }
 start() { keepalived --check --use-file="$PWD/checker.conf" --pid=/run/$1.pid --checkers_pid=/run/$1-checker.pid; }
@@ -38,7 +38,7 @@ ip link add silent up type dummy; ip address add 198.51.100.1/24 dev silent
 serve 127.0.0.11; start first; sleep 60; weights before
 pkill -STOP -x keepalived; pkill -KILL -x keepalived
 serve 127.0.0.13; sleep 5
-node_spare_failed_servers start second; weights started
+node_exclude_failed_servers start second; weights started
 sleep 60; weights checked
 "\${timer[@]}"; weights 'after the timer'`;
 

@@ -2,7 +2,7 @@ import type { VirtualServer } from '../lvs/virtual-server.ts';
 import type { ActingScript, KeepalivedCall, NodeConfiguration, NotifyScript } from '../node-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 
-// node_look_into in templates/scripts/try-scripts.sh has the same expressions, for the files on the nodes. One test asks both.
+// node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh has the same expressions, for the files on the nodes. One test asks both.
 
 /** They leave the commands of a line; \x27 is a single quote. */
 const rewritings = [

@@ -4,17 +4,17 @@
 export CIB_file=$WORLD/live.xml HA_RSCTMP=$WORLD/states
 
 find_this_node() { this_node=${nodes[0]}; }
-on_with_input() { (node_here=$2 && "${@:3}") <"$1"; }
+on_node_with_input() { (node_here=$2 && "${@:3}") <"$1"; }
 sleep() { :; }
 
-# All nodes have the same notes.
-node_give_notes() { :; }
-node_take_notes() { :; }
+# All nodes have the same state files.
+node_pack_state() { :; }
+node_unpack_state() { :; }
 
 # The state files of this machine are not those of the nodes.
-eval "$(declare -f node_forget_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"
+eval "$(declare -f node_remove_agent_states | sed "s,/run/resource-agents,$HA_RSCTMP,")"
 
-node_look() { # KEEPALIVED-UNIT KEY...
+node_print_facts() { # KEEPALIVED-UNIT KEY...
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
   printf '%s\n' 'ActiveState inactive' 'UnitFileState disabled' 'cluster-boot enabled' 'cluster files' 'marks none'
   printf 'member %s\n' "${nodes[@]}"
@@ -55,13 +55,13 @@ for_each_command() {
 
 # pcs takes seconds for what it is known to make of the commands.
 if [[ -e $WORLD/plan/configuration.xml ]]; then
-  run_queued() {
+  run_queued_commands() {
     CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORLD/plan/configuration.xml"
   }
 else
   # This machine does not have the units of the nodes.
-  eval "queue_for_nodes() $(declare -f queue | tail -n +2)"
-  queue() {
+  eval "queue_for_nodes() $(declare -f add_to_queue | tail -n +2)"
+  add_to_queue() {
     if [[ $* == 'pcs '*' resource create '*' systemd:'* ]]; then set -- pcs --force "${@:2}"; fi
     queue_for_nodes "$@"
   }
@@ -83,7 +83,7 @@ crm_simulate() {
 crm_resource() {
   case $1 in
     --refresh) count_change crm_resource "$@" && "$CLUSTER" "$WORLD" forget "${3:-}" ;;
-    --wait) settle ;;
+    --wait) wait_until_idle ;;
     *) command crm_resource "$@" ;;
   esac
 }

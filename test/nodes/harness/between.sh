@@ -5,7 +5,7 @@
 unset BASH_ENV
 
 run_between() {
-  if [[ $BASH_COMMAND == 'give_cluster next' ]]; then
+  if [[ $BASH_COMMAND == 'apply_cib_patch next' ]]; then
     trap - DEBUG
     : >/root/between-has-run
     eval "$BETWEEN"

@@ -4,7 +4,7 @@ node_backup() { # UNIT
   systemctl show --property=UnitFileState,ActiveState,FragmentPath,DropInPaths,Restart,KillMode "$1" >"$directory/unit"
   systemctl cat "$1" >"$directory/unit-file" 2>&1 || true
   systemctl list-unit-files --no-legend --state=enabled | awk '{ print $1, "enabled" }' >"$directory/services"
-  node_test_keepalived >"$directory/complaints"
+  node_test_keepalived_config >"$directory/complaints"
   ip -o addr show >"$directory/addresses"
   ip route show table all >"$directory/routes"
   ip -6 route show table all >"$directory/routes-ipv6"
@@ -16,35 +16,32 @@ node_backup() { # UNIT
   rm -rf "$directory"
 }
 
-# What a link leads to is saved in its place, and `links` tells what was one. find passes over those that lead nowhere.
+# Copies files and follows symbolic links, except broken ones. The file `links` records which paths were links.
 node_copy_files() { # DIRECTORY PATH...
   cd /
   { find -L "${@:2}" -type f -print0 2>/dev/null || true; } | xargs -0 -r cp --parents -L -p -t "$1"
   { find "${@:2}" -type l -printf '%p -> %l\n' 2>/dev/null || true; } >"$1/links"
 }
 
-# Complete or not at all. Once the cutover has begun it is not renewed: it would hold the state after it.
+# The backup is replaced atomically. After the cutover has begun it is kept, since a new one would lack the old state.
 step_backup() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
     say "The backup from before the cutover is kept."
     return 0
   fi
-  if [[ $dry_run == yes ]]; then
-    say "+ back up the Keepalived, network and cluster configuration of ${nodes[*]} to $directory"
-    return 0
-  fi
+  say "+ back up the Keepalived, network and cluster configuration of ${nodes[*]} to $directory"
+  if [[ $dry_run == yes ]]; then return 0; fi
   rm -rf "$directory.new"
   mkdir -p "$directory.new"
-  say "+ back up ${nodes[*]} to $directory"
   for node in "${nodes[@]}"; do
     mkdir "$directory.new/$node"
-    on "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
+    on_node "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
-    # What has been disabled since the last one was so for the cluster's sake.
+    # Units that the previous backup saw enabled stay listed, because they may have been disabled for the cluster since.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
-  # A rollback without them has not set them up again as they were.
+  # A node that a rollback left out keeps its old backup, because that node has not been restored yet.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
   for node in $left; do
     if [[ -d $directory/$node ]]; then rm -rf "$directory.new/$node" && mv "$directory/$node" "$directory.new"; fi
@@ -53,6 +50,6 @@ step_backup() {
   chmod -R go= "$directory.new"
   rm -rf "$directory"
   mv "$directory.new" "$directory"
-  share_notes
+  distribute_state
   say "The backup is in $directory on every node. Only root can read it, because it contains passwords."
 }

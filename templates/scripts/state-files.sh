@@ -1,78 +1,79 @@
-# What the scripts know of the cluster and of each other, in WORK_DIR of every node.
-notes=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
+# The scripts record the progress of a migration in these state files. Every node has a copy in WORK_DIR.
+state_files=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
   before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places)
 
-note() { # NAME [TEXT], which is written whole or not at all
+write_state_file() { # NAME [TEXT]
   if [[ $dry_run == yes ]]; then return 0; fi
   { printf '%s\n' "${2:-}" >"$WORK_DIR/new" && mv "$WORK_DIR/new" "$WORK_DIR/$1"; } 2>/dev/null ||
     warn "$WORK_DIR/$1 cannot be written. Is the disk full?"
 }
 
-forget() { # NAME...
+remove_state_files() { # NAME...
   local name
   if [[ $dry_run == yes ]]; then return 0; fi
   for name in "$@"; do rm -rf "${WORK_DIR:?}/$name" || warn "$WORK_DIR/$name cannot be removed."; done
 }
 
-# So that the next script can be started on any node. The serial number tells which copy is the newest.
-share_notes() {
+# Copies the state files to all nodes, so that the next script can run on any of them. `serial` marks the newest copy.
+distribute_state() {
   local node
   if [[ $dry_run == yes ]]; then return 0; fi
-  note serial "$(($(cat "$WORK_DIR/serial" 2>/dev/null || echo 0) + 1))"
+  write_state_file serial "$(($(cat "$WORK_DIR/serial" 2>/dev/null || echo 0) + 1))"
   for node in "${reachable_nodes[@]}"; do
     if [[ $node == "$this_node" ]]; then continue; fi
-    node_give_notes "$WORK_DIR" "${notes[@]}" |
-      on_with_input /dev/stdin "$node" node_take_notes "$WORK_DIR" "${notes[@]}" ||
+    node_pack_state "$WORK_DIR" "${state_files[@]}" |
+      on_node_with_input /dev/stdin "$node" node_unpack_state "$WORK_DIR" "${state_files[@]}" ||
       warn "$WORK_DIR could not be copied to $node."
   done
 }
 
-node_give_notes() { # DIRECTORY NAME...
+node_pack_state() { # DIRECTORY NAME...
   tar -C "$1" -cf - -T <(cd "$1" && ls -d "${@:2}" 2>/dev/null)
 }
 
-# All of them or none.
-node_take_notes() { # DIRECTORY NAME...
+# Replaces the state files with the tar archive on standard input. If the archive is incomplete, the old files stay.
+node_unpack_state() { # DIRECTORY NAME...
   umask 077
   rm -rf "$1/coming"
   mkdir -p "$1/coming"
   tar -C "$1/coming" -xf -
-  # A power cut must not leave empty files in place of the old ones.
+  # Without sync, a power failure could leave empty files in place of the old ones.
   find "$1/coming" -type f -exec sync {} +
   (cd "$1" && rm -rf "${@:2}")
   find "$1/coming" -mindepth 1 -maxdepth 1 -exec mv -t "$1" {} +
   rmdir "$1/coming"
 }
 
-# The newest notes of all nodes: the `node` and `directory` where they are, and the `plan` that the cluster has by them.
+# Describes the newest copy of the state files: its `node`, its `directory` and the ID of its `plan`.
 declare -A newest=([node]='' [directory]='' [plan]='')
 
-find_notes() {
-  ask_each "${reachable_nodes[*]}" node_find_notes "$WORK_DIR"
+find_newest_state() {
+  query_nodes "${reachable_nodes[*]}" node_describe_state "$WORK_DIR"
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
     $2 > newest || $2 == newest && $1 == here { newest = $2; found = $0 }
-    END { print found }' <<<"$said")
+    END { print found }' <<<"$node_output")
 }
 
-# If the cluster has another plan than this script, prints a message that names the right script. Needs find_notes.
+# If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state first.
 describe_other_plan() { # SCRIPT
   local command="KP_WORK_DIR=${newest[directory]} bash ${newest[directory]}/scripts/$1"
   if [[ -z ${newest[plan]} || ${newest[plan]} == "$PLAN_ID" ]]; then return 0; fi
-  if ! on "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi
+  if ! on_node "${newest[node]}" test -e "${command##* }"; then command="the $1 of that plan"; fi
   echo "The cluster runs the plan ${newest[plan]}, but this script belongs to the plan $PLAN_ID. Nothing has been" \
     "changed. Run on ${newest[node]}: $command"
 }
 
-take_notes() {
+fetch_newest_state() {
   if [[ -z ${newest[directory]} || "${newest[node]} ${newest[directory]}" == "$this_node $WORK_DIR" ]]; then return 0; fi
-  on "${newest[node]}" node_give_notes "${newest[directory]}" "${notes[@]}" | node_take_notes "$WORK_DIR" "${notes[@]}"
+  on_node "${newest[node]}" node_pack_state "${newest[directory]}" "${state_files[@]}" |
+    node_unpack_state "$WORK_DIR" "${state_files[@]}"
 }
 
 # `NUMBER DIRECTORY PLAN`. What an earlier release has left since then is newer than any serial number.
-node_find_notes() { # DIRECTORY
+node_describe_state() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi
-  for directory in $(node_earlier_directories "$1"); do
+  for directory in $(node_list_legacy_directories "$1"); do
     if grep -qs '^0\{64\} ' "$directory/backup/SHA256SUMS"; then continue; fi
     find "$directory" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) \
       -printf "%T@ $directory ${directory##*/}\n"
@@ -80,15 +81,15 @@ node_find_notes() { # DIRECTORY
 }
 
 # Releases before 0.3.0 had one for each plan.
-node_earlier_directories() { # DIRECTORY
+node_list_legacy_directories() { # DIRECTORY
   find "${1%/*}" -mindepth 1 -maxdepth 1 -regextype egrep -regex '.*/[0-9a-f]{12}' 2>/dev/null || true
 }
 
 # The rollback.sh of those releases first checks its backup: there it finds a file that does not exist, whose name says
 # what to do. Without a text nothing is left but the backup.
-node_end_earlier_notes() { # DIRECTORY [TEXT]
+node_retire_legacy_state() { # DIRECTORY [TEXT]
   local directory sums
-  for directory in $(node_earlier_directories "$1"); do
+  for directory in $(node_list_legacy_directories "$1"); do
     sums=$directory/backup/SHA256SUMS
     mkdir -p "${sums%/*}"
     { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"

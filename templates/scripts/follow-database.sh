@@ -1,26 +1,26 @@
-# Addresses that follow a database: they are where the administrator's resource is promoted.
+# This part handles VIPs that follow a database. They run where the administrator's database resource is promoted.
 declare -A followed=()
-# The first that calls a role Promoted.
+# pcs 0.10.10 is the first release that accepts the role name Promoted.
 oldest_pcs=0.10.10
 
-note_followed() { # PROGRAM WORD...
+record_followed_resource() { # PROGRAM WORD...
   if [[ "$3 ${7:-}" == 'colocation Promoted' ]]; then followed[$5]=$8; fi
 }
 
-hooks[more_needs]+=' check_followed'
+hooks[preflight]+=' check_followed_resources'
 
-# Elsewhere the cutover would move the address, or the database.
-check_followed() {
+# The VIP must already be on the promoted node, or the cutover would move the VIP or the database.
+check_followed_resources() {
   local group resource promoted holder member=${cluster[inside]%% *}
-  for_each_command plan note_followed
+  for_each_command plan record_followed_resource
   for group in "${!followed[@]}"; do
     resource=${followed[$group]}
     holder=${holders[${plan["members $group"]%% *}]:-}
-    promoted=$(on "${member:-$this_node}" crm_resource --locate --resource "$resource" 2>/dev/null |
+    promoted=$(on_node "${member:-$this_node}" crm_resource --locate --resource "$resource" 2>/dev/null |
       sed -nE 's/.* on: ([^ ]+) (Promoted|Master).*/\1/p' | xargs) || true
     if [[ -z $promoted ]]; then
       problem "$group follows $resource, which is not promoted on any node. It must be promoted first. See pcs status."
-    # Galera is promoted on several.
+    # A Galera resource is promoted on several nodes.
     elif [[ $changing == no && " $promoted " != *" ${holder:-no node} "* ]]; then
       problem "$group is on ${holder:-no node}, but $resource is promoted on $promoted. Move them to the same node" \
         "first: pcs resource move $resource --promoted $holder (before pcs 0.11: --master, and then pcs resource" \
@@ -29,11 +29,11 @@ check_followed() {
   done
 }
 
-hooks[before_return]+=' leave_followed'
+hooks[before_return]+=' warn_of_followed_resources'
 
-leave_followed() {
+warn_of_followed_resources() {
   local group
-  for_each_command plan note_followed
+  for_each_command plan record_followed_resource
   for group in "${!followed[@]}"; do
     warn "Keepalived moves $group by its priorities, regardless of where ${followed[$group]} is promoted."
   done
