@@ -43,6 +43,7 @@ const parts: readonly Part[] = [
   { name: 'run', in: all },
   { name: 'nodes', in: all },
   { name: 'state-files', in: all },
+  { name: 'earlier-releases', in: all },
   { name: 'plan', in: running },
   { name: 'addresses', in: running },
   { name: 'placeholders', in: changing },

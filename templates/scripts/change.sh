@@ -13,12 +13,7 @@ find_earlier_plan() {
   if [[ $dry_run == yes ]]; then set_work_dir "$scratch/state"; fi
   fetch_newest_state
   collect_node_facts
-  # 0.1.0 wrote it again at each run, with the plan in it. Its own cluster had nothing else.
-  if [[ -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]] && is_our_cluster; then
-    write_state_file before.xml '<configuration><crm_config/><nodes/><resources/><constraints/></configuration>'
-  fi
-  # 0.2.0 made it anew for each plan.
-  if [[ -e $WORK_DIR/base.xml ]]; then mv "$WORK_DIR"/{base,before}.xml; fi
+  if [[ -e $WORK_DIR/base.xml || -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]]; then convert_legacy_state; fi
   find_earlier_elements
   if ! has_earlier_plan || is_cutover_under_way; then
     set_work_dir "$own"
@@ -65,15 +60,9 @@ show_change() {
   stop_at_problems "The cluster has not been changed."
 }
 
-# Releases before 0.3.0 name no profile in their scripts. Their clusters with agents of kp2pcm are of the fast one.
 find_earlier_profile() {
-  if sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep .; then
-    return 0
-  elif grep -qs 'provider="kp2pcm"' "$WORK_DIR/new.xml" && ! grep -q '"ethmonitor_' "$WORK_DIR/new.xml"; then
-    echo fast
-  else
-    echo standard
-  fi
+  sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
+    guess_legacy_profile "$WORK_DIR/new.xml"
 }
 
 warn_of_profile_change() {

@@ -170,10 +170,9 @@ finish_cutover() {
 # Masks the unit, because reinstalling the package would enable and start it. A unit whose file is in /etc cannot be
 # masked, and only stays disabled.
 mask_keepalived() {
-  local before=$WORK_DIR/scripts-before/migrate.sh
-  if [[ ! -e $before ]] || grep -q node_unmask_keepalived "$before"; then
-    run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
-  fi
+  local undo_script=$WORK_DIR/scripts-before/migrate.sh
+  if [[ -e $undo_script ]] && legacy_script_refuses_masked_unit "$undo_script"; then return 0; fi
+  run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
 # Removes a VIP that a plan has added if Pacemaker now runs it on another node or interface, or no longer has it. A VIP

@@ -14,6 +14,7 @@ import configure from './configure.sh?raw';
 import corosyncRestart from './corosync-restart.sh?raw';
 import cutover from './cutover.sh?raw';
 import daemons from './daemons.sh?raw';
+import earlierReleases from './earlier-releases.sh?raw';
 import failover from './failover.sh?raw';
 import fencing from './fencing.sh?raw';
 import followDatabase from './follow-database.sh?raw';
@@ -77,6 +78,7 @@ export const scriptParts = {
   'corosync-restart': corosyncRestart,
   cutover,
   daemons,
+  'earlier-releases': earlierReleases,
   failover,
   fencing,
   'follow-database': followDatabase,

@@ -195,7 +195,7 @@ report_remaining_work() {
   local node
   write_state_file left-out "$left_out"
   distribute_state
-  run on_nodes "${reachable_nodes[*]}" node_retire_legacy_state "$WORK_DIR"
+  if [[ ${newest[legacy]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_retire_legacy_state "$WORK_DIR"; fi
   for node in $left_out; do
     if [[ -n $control_node ]]; then
       warn "$node was left out. The cluster keeps running on the other nodes, so that $node gets the configuration" \

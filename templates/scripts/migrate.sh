@@ -84,6 +84,7 @@ record_plan_on_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_recorded_vips) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
+  # `places` stays empty, because the check.sh of earlier releases advises deleting any VIP in it that its plan lacks.
   : >"$WORK_DIR/places"
   distribute_state
   check_rollback_on_nodes
@@ -152,8 +153,10 @@ main() {
         trap '' HUP PIPE
         # The state files and the scripts must be on every node in case this run is interrupted.
         if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then distribute_state; else record_plan_on_nodes; fi
-        on_nodes "${nodes[*]}" node_retire_legacy_state "$WORK_DIR" \
-          "Do not move this backup. The cluster has another plan. Run $rollback_command"
+        if [[ ${newest[legacy]} == yes ]]; then
+          on_nodes "${nodes[*]}" node_retire_legacy_state "$WORK_DIR" \
+            "Do not move this backup. The cluster has another plan. Run $rollback_command"
+        fi
       else
         say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node"
       fi

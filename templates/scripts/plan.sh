@@ -138,7 +138,7 @@ read_recorded_vips() {
   done < <(print_planned_vips && print_recorded_vips)
 }
 
-# The list is in `all-places`, and is valid while `places` exists. The part earlier-releases explains why.
+# The list in `all-places` is valid only while `places` exists. The rollback.sh of every release removes `places`.
 print_recorded_vips() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }

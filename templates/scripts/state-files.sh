@@ -44,14 +44,15 @@ node_unpack_state() { # DIRECTORY NAME...
   rmdir "$1/coming"
 }
 
-# Describes the newest copy of the state files: its `node`, its `directory` and the ID of its `plan`.
-declare -A newest=([node]='' [directory]='' [plan]='')
+# Describes the newest copy of the state files. `legacy` is yes if any node has a directory of an earlier release.
+declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
 find_newest_state() {
   query_nodes "${reachable_nodes[*]}" node_describe_state "$WORK_DIR"
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
-    $2 > newest || $2 == newest && $1 == here { newest = $2; found = $0 }
+    $2 != "legacy" && ($2 > newest || $2 == newest && $1 == here) { newest = $2; found = $0 }
     END { print found }' <<<"$node_output")
+  if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
 }
 
 # If the cluster has another plan than this script, prints which script to run instead. Call find_newest_state first.
@@ -69,35 +70,13 @@ fetch_newest_state() {
     node_unpack_state "$WORK_DIR" "${state_files[@]}"
 }
 
-# `NUMBER DIRECTORY PLAN`. What an earlier release has left since then is newer than any serial number.
+# Prints a line `SERIAL DIRECTORY PLAN` for each copy of the state files on this node.
 node_describe_state() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi
-  for directory in $(node_list_legacy_directories "$1"); do
-    if grep -qs '^0\{64\} ' "$directory/backup/SHA256SUMS"; then continue; fi
-    find "$directory" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) \
-      -printf "%T@ $directory ${directory##*/}\n"
-  done
+  for directory in $(node_list_plan_directories "$1"); do node_describe_legacy_state "$directory"; done
 }
 
-# Releases before 0.3.0 had one for each plan.
-node_list_legacy_directories() { # DIRECTORY
+node_list_plan_directories() { # WORK-DIRECTORY
   find "${1%/*}" -mindepth 1 -maxdepth 1 -regextype egrep -regex '.*/[0-9a-f]{12}' 2>/dev/null || true
-}
-
-# The rollback.sh of those releases first checks its backup: there it finds a file that does not exist, whose name says
-# what to do. Without a text nothing is left but the backup.
-node_retire_legacy_state() { # DIRECTORY [TEXT]
-  local directory sums
-  for directory in $(node_list_legacy_directories "$1"); do
-    sums=$directory/backup/SHA256SUMS
-    mkdir -p "${sums%/*}"
-    { grep -sv '^0\{64\} ' "$sums" || true; } >"$sums.new"
-    if [[ -n ${2:-} ]]; then
-      printf '%064d  %s\n' 0 "$2" >>"$sums.new"
-    else
-      rm -f "$directory"/{pushed,made-cluster,making-cluster,planned.xml,cutover-begun,holding-still,removing-plan}
-    fi
-    mv "$sums.new" "$sums"
-  done
 }
