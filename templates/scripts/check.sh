@@ -24,7 +24,6 @@ test_node_failover() { # NODE
     if [[ $key == 'runs '* && " ${pacemaker[$key]} " == *" $1 "* ]]; then running+="${key#runs } "; fi
   done
   confirm "Put $1 on standby? These resources will move or stop:$running"
-  # The traps end the standby if the user presses Ctrl-C or the terminal closes.
   on_standby=$1
   trap end_standby EXIT
   trap 'exit 1' HUP INT TERM

@@ -37,7 +37,6 @@ check_vips() {
   done
 }
 
-# Prints the checks that keep a VIP down because they fail on every node. Prints nothing if there are none.
 explain_why_vip_is_down() { # RESOURCE
   local item node
   if ((${#pacemaker[@]} == 0)); then return 0; fi

@@ -3,6 +3,9 @@
 # destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
+auth_command=() setup_command=()
+link_timers=()         # Each timer has the form ping_interval=200.
+declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 assume_no_cluster() { cluster[state]=none; }
 
@@ -95,8 +98,8 @@ destroy_spare_clusters() {
 
 record_cluster_command() { # PROGRAM WORD...
   local word node=
-  if [[ $2 == host ]]; then authorize_command=("$@") && return 0; fi
-  set_up_command=("$@")
+  if [[ $2 == host ]]; then auth_command=("$@") && return 0; fi
+  setup_command=("$@")
   for word in "${@:5}"; do
     case $word in
       totem) break ;;
@@ -107,11 +110,6 @@ record_cluster_command() { # PROGRAM WORD...
     esac
   done
 }
-
-authorize_command=() set_up_command=()
-link_timers=() # NAME=VALUE, such as ping_interval=200
-# Maps each node to its `addr=` arguments for pcs.
-declare -A links_of=()
 
 # Prints a node's IP address, or nothing. IPv4 is preferred, because all nodes need the same family. With names in
 # corosync.conf, a rewrite of /etc/hosts by cloud-init could split the cluster.
@@ -124,16 +122,16 @@ resolve_node_address() { # NODE
 create_cluster() {
   local word address words=()
   destroy_spare_clusters
-  for word in "${set_up_command[@]:4}"; do
+  for word in "${setup_command[@]:4}"; do
     words+=("$word")
     if [[ " ${nodes[*]} " != *" $word "* || -n ${links_of[$word]:-} ]]; then continue; fi
     address=$(resolve_node_address "$word")
     words+=(${address:+"addr=$address"})
   done
-  authenticate_nodes "$this_node" "${authorize_command[@]}"
+  authenticate_nodes "$this_node" "${auth_command[@]}"
   remove_state_files made-cluster
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
-  if ! run "${set_up_command[@]::4}" "${words[@]}"; then
+  if ! run "${setup_command[@]::4}" "${words[@]}"; then
     find_cluster
     # If pcs has left nothing behind, a cluster that the next run finds is not ours.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
@@ -163,7 +161,6 @@ add_missing_nodes() {
     authenticate_nodes "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
     # Otherwise Keepalived would start beside Pacemaker at the next boot of the new node.
     if [[ $changing == yes ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
-    # rollback.sh and a resumed run read this list.
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
     run on_node "$member" pcs cluster node add "$node" $links --start --enable --wait=60 ||

@@ -29,8 +29,7 @@ queue_plan_command() { # PROGRAM WORD...
   fi
 }
 
-# Runs the Python interpreter that pcs uses.
-run_python() { # OPTION...
+run_python_of_pcs() { # OPTION...
   local interpreter
   read -ra interpreter < <(sed -n '1s/^#! *//p' "$(type -P pcs)")
   "${interpreter[@]}" "$@"

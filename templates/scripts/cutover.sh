@@ -20,7 +20,6 @@ step_cutover() {
   if in_maintenance; then
     find_active_nodes
     stop_at_problems "The cutover needs each VIP on exactly one node. Nothing has been changed."
-    # If Keepalived is not running and no cutover was interrupted, an unknown program holds the VIPs and would keep
     # them.
     if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
       die "$KEEPALIVED_UNIT does not run on any node. Find out what holds the VIPs. Nothing has been changed."

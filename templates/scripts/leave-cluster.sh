@@ -37,7 +37,6 @@ read_cluster_resources() {
   done
 }
 
-# An unreachable node may still hold VIPs, which would cause a split brain when Keepalived takes them.
 check_unreachable_nodes() {
   local node
   for node in "${nodes[@]}"; do
@@ -53,7 +52,6 @@ check_unreachable_nodes() {
   done
 }
 
-# A cluster is stopped or destroyed only if migrate.sh created it and it runs no other resources.
 choose_cluster_action() {
   if [[ -n ${option["destroy-cluster"]:-} ]]; then
     if [[ -n $left_out ]]; then
@@ -87,7 +85,6 @@ assume_holders() {
   for resource in "${resources[@]}"; do assume_holder "$resource" "$(find_preferred_node "${plan["group $resource"]}")"; done
 }
 
-# Warns of resources and constraints that were added to the plan's groups by hand. Manual moves are not listed.
 report_manual_additions() {
   local added
   if [[ -z $control_node || -z $earlier_ids ]]; then return 0; fi

@@ -38,7 +38,6 @@ backup_shows() { # NODE PROPERTY=VALUE
 named_vips=()
 is_named_by_keepalived() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
-# Keepalived takes only the VIPs in its own configuration, which may lack those that a later plan has added.
 check_keepalived() {
   local resource names unnamed=
   query_nodes "${reachable_nodes[*]}" node_check_keepalived "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"

@@ -158,7 +158,6 @@ check_no_other_run() {
   if [[ -n $busy ]]; then die "Another kp2pcm script is running on $busy. Nothing has been changed."; fi
 }
 
-# Prints an empty line if another run holds the lock.
 node_print_if_locked() { # FILE TOKEN
   if [[ ! -e $1 || $(<"$1") == "$2" ]]; then return 0; fi
   # Only exit status 1 of flock means that the lock is held.
