@@ -6,7 +6,9 @@ adopt_notify_states() {
   local -A states=()
   for id in "${planned_ids[@]}"; do
     owner=${active_node[${plan["group $id"]:-none}]:-}
-    if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner || " $earlier_ids " == *" $id "* ]]; then continue; fi
+    if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner ]]; then continue; fi
+    # In a change, a resource of the earlier plan already has its state. After a rollback, the same ID has none.
+    if [[ $changing == yes && " $earlier_ids " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP
       if [[ $node == "$owner" ]]; then state=MASTER; fi
