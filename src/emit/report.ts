@@ -67,14 +67,17 @@ function secretSources({ secrets }: Plan): string {
 }
 
 /**
- * Lists the packages that templates/scripts/needs.sh installs, by their Debian names, plus the names that differ on
+ * Lists the packages that templates/scripts/packages.sh installs, by their Debian names, plus the names that differ on
  * RHEL.
  */
 function packagesInWords(plan: Plan): string {
   const needed = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
   const further = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
-  const debian = [...['pacemaker', 'corosync', 'pcs', 'resource-agents'], ...further('debian_has')];
-  const others = further('fedora_has').filter((name) => !debian.includes(name));
+  const debian = [
+    ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
+    ...further('needs_debian_packages'),
+  ];
+  const others = further('needs_fedora_packages').filter((name) => !debian.includes(name));
   const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
   return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
 }

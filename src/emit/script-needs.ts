@@ -120,7 +120,15 @@ export function needsOf(plan: Plan): CommandWord[][] {
   const [checked, notified] = [unitsMadeBy('managed-service'), unitsMadeBy('notified-service')];
   return [
     ...(release && alike
-      ? [['parsed_as_keepalived', release, 'from', alike.from, ...(alike.before ? ['before', alike.before] : [])]]
+      ? [
+          [
+            'parsed_as_keepalived',
+            release,
+            'from',
+            alike.from,
+            ...(alike.before ? ['before', alike.before] : []),
+          ],
+        ]
       : []),
     ...files.map(({ node, user = '', group = '', access, path }) => [
       ...['needs_file', 'on', word(node), 'to', access, path],

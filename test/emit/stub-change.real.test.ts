@@ -163,7 +163,8 @@ describe('an address that a change moves', () => {
   it('stays where it is until Pacemaker may start it elsewhere', () => {
     const world = moving();
     world.lay('maintenance-mode', 'true\n');
-    const others = 'record_plan_on_nodes distribute_state start_maintenance apply_cib_patch node_clear_resource_history remove_pins';
+    const others =
+      'record_plan_on_nodes distribute_state start_maintenance apply_cib_patch node_clear_resource_history remove_pins';
     const { status, output } = world.call(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD

@@ -161,7 +161,10 @@ it('names in corosync.conf are told with their remedy, and so is a cloud-init th
   world.layCluster({ name: 'db' });
   const notes = (commands: string) =>
     world
-      .call('migrate.sh', `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\ncollect_node_facts\n${commands}`)
+      .call(
+        'migrate.sh',
+        `this_node=lb1 reachable_nodes=(lb1 lb2)\ncheck_nodes() { :; }\ncollect_node_facts\n${commands}`,
+      )
       .output.match(/(?<=^note {4}).*/gm);
   const named = (cure: string) =>
     ['lb1', 'lb2'].map((node) => expect.stringMatching(`^corosync.conf uses the name ${node}, .* ${cure}`));
@@ -233,7 +236,7 @@ update_corosync_settings`;
     const { output } = world.call(
       'migrate.sh',
       `dry_run=yes links_of=()
-set_up_command=(pcs cluster setup lb1 lb1 lb2 transport knet totem token=1318 --enable)
+setup_command=(pcs cluster setup lb1 lb1 lb2 transport knet totem token=1318 --enable)
 create_cluster`,
     );
     expect(output).toContain(

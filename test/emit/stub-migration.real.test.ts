@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
+import { scriptParts } from '../../templates/scripts/index.ts';
 import { CorosyncWorld } from './corosync-world.ts';
 import { healthy } from './healthy-status.ts';
 import { ReactingWorld } from './reacting-world.ts';
@@ -29,6 +30,20 @@ const inOrder = ([first = '', second = '', ...more]: readonly string[]) => [
 ];
 
 describe('the scripts of a pair, with stand-ins for all that they call', () => {
+  it('call nothing of the part for earlier releases in a first migration and its rollback', () => {
+    const world = new ReactingWorld(planOf('pair'));
+    worlds.push(world);
+    const functions = scriptParts['earlier-releases'].match(/^\w+(?=\(\) \{)/gm) ?? [];
+    expect(functions).toContain('node_retire_legacy_state');
+    for (const script of ['migrate.sh', 'rollback.sh']) {
+      const starts = new RegExp(`^(${functions.join('|')})\\(\\) \\{`, 'gm');
+      world.edit(script, starts, '$& echo $1 >>"$STUB_WORLD/legacy-calls";');
+      const { status, output } = world.run(script, ['--yes']);
+      expect(status, output).toBe(0);
+    }
+    expect(world.read('legacy-calls')).toBeUndefined();
+  });
+
   it('hand the addresses over and back, each answered for at every moment', () => {
     const plan = planOf('pair');
     const world = new ReactingWorld(plan);

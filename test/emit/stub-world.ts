@@ -94,7 +94,10 @@ function inWorld(script: string): string {
         /^(on_node_with_input\(\) \{).*$/m,
         '$1\n  if [[ $KP_SSH == stand_in* ]]; then reach "$@"; return; fi',
       )
-      .replace(/^(query_nodes\(\) \{).*$/m, '$1\n  if [[ -v answers ]] && answer_again "$@"; then return 0; fi')
+      .replace(
+        /^(query_nodes\(\) \{).*$/m,
+        '$1\n  if [[ -v answers ]] && answer_again "$@"; then return 0; fi',
+      )
       // A busy machine is not a node that does not answer.
       .replace('patience=2\n', 'patience=10\n')
       .replace('read -r -t 3 _', 'read -r -t 15 _')

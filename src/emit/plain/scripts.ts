@@ -25,7 +25,7 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
  * The directory of the state files on the nodes. Its name and its layout are those of kp2pcm 0.2.0, so the full
- * migrate.sh takes over a plain cluster in the same way as one of that release (templates/scripts/notes.sh).
+ * migrate.sh takes over a plain cluster in the same way as one of that release (templates/scripts/earlier-releases.sh).
  */
 export function plainStateDirectory({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
@@ -132,7 +132,7 @@ export function listNameArguments({ nodes }: Plan) {
 /** Lists the programs and resource agents that must be installed on every node. */
 function listPrograms(plan: Plan): string[] {
   const needs = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
-  const ofAgents = needs.find(([call]) => call === 'requires')?.slice(1) ?? [];
+  const ofAgents = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
   const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
   return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];
 }
