@@ -141,7 +141,7 @@ describe('a cluster that does not start at boot', () => {
     world.lay('hook', 'if [[ "$name $*" == "pcs cluster enable "* ]]; then exit 1; fi\n');
     world.lay('pacemaker.service', disabled);
     const { status, output } = stepCluster(world);
-    expect(output).toMatch(/would not start at the next boot/);
+    expect(output).toMatch(/Neither the cluster nor Keepalived would start at boot/);
     expect(status).toBe(1);
   });
 

@@ -49,7 +49,7 @@ it('preflight stops at a script that restarts Keepalived, with its line, and mis
     );
     const found = warnings(worldOf(() => ({ scripts })));
     expect(found.slice(0, 2)).toEqual([
-      `lb1: ${path}:2 stops Keepalived: with Pacemaker that moves no address.`,
+      `lb1: ${path}:2 stops Keepalived, which moves no VIP under Pacemaker.`,
       expect.stringContaining(`lb1: ${path}:3 starts Keepalived`),
     ]);
     expect(found.join()).toContain('Nothing has been changed');
@@ -63,13 +63,13 @@ it('preflight stops where a database that an address follows is promoted on anot
   const world = new StubWorld(planOf('companion/follows-database'));
   worlds.push(world);
   expect(warnings(world).join()).toMatch(
-    /VI_REDIS follows redis-clone, which the cluster has promoted on no node/,
+    /VI_REDIS follows redis-clone, which is not promoted on any node/,
   );
   const located =
     'resource redis-clone is running on: db2 Promoted\nresource redis-clone is running on: db1 ';
   world.lay('hook', `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}'; fi\n`);
   expect(warnings(world).join()).toMatch(
-    /VI_REDIS is on db1, and redis-clone is promoted on db2.* --master, and then pcs resource clear redis-clone/,
+    /VI_REDIS is on db1, but redis-clone is promoted on db2.* --master, and then pcs resource clear redis-clone/,
   );
   world.lay('addresses', world.addressesOn('db2'));
   expect(warnings(world).join()).not.toMatch(/redis-clone/);
@@ -80,7 +80,7 @@ it('preflight stops where a database that an address follows is promoted on anot
     expect(warnings(world).join()).not.toMatch(/redis-clone/);
   }
   world.lay('hook', `if [[ "$name $1" == 'pcs --version' ]]; then echo 0.10.9; exit; fi\n`);
-  expect(warnings(world).join()).toMatch(/pcs 0\.10\.9 is too old; 0\.10\.10 is the first/);
+  expect(warnings(world).join()).toMatch(/pcs 0\.10\.9 is too old\. The plan needs 0\.10\.10 or later/);
 });
 
 it('preflight warns where firewalld keeps the cluster out, and not where a zone lets it in', () => {
@@ -114,7 +114,7 @@ esac\n`,
   atBoot(`${zone}${trusted('')}work\n  interfaces: eth1\n`);
   for (const running of [zone.replace('ssh', 'high-availability ssh'), active])
     expect(said(running)).toMatch(
-      /^lb2: .* until the next boot only.* --permanent --add-service=high-availability$/m,
+      /^lb2: .* only until the next boot.* --permanent --add-service=high-availability$/m,
     );
 });
 
@@ -151,7 +151,7 @@ it('preflight names the repository that --install needs, where dnf finds no pcs'
 dnf() { [[ $2 == repolist ]] && echo '${repositories.join('\n')}'; }
 main "$@"\n`;
   world.edit('migrate.sh', /main "\$@"\n$/, system);
-  const found = 'lb2: no enabled repository has pcs: dnf config-manager --set-enabled highavailability';
+  const found = 'lb2: no enabled repository has pcs. Run: dnf config-manager --set-enabled highavailability';
   expect(warnings(world, '--install').map((line) => line.trim())).toContain(found);
 });
 
@@ -177,7 +177,7 @@ it('preflight names each script that a node lacks or may not run', () => {
   expect(found.slice(0, -2)).toEqual([
     expect.stringMatching(/^lb1: there is no \/no\/such check\.sh\./),
     expect.stringMatching(/^lb2: there is no no-such-program\./),
-    expect.stringMatching(/^lb2: .*stub-preflight\.real\.test\.ts, and its user may not run it/),
+    expect.stringMatching(/^lb2: the user \S+ may not use .*stub-preflight\.real\.test\.ts\. /),
     expect.stringMatching(/^lb2: there is no account no-such-account, so cat has never run\./),
   ]);
 });
@@ -198,7 +198,7 @@ it('preflight refuses units whose end the cluster would not notice, or whose nam
   unit('haproxy.service', 'Id=haproxy.service', 'Type=notify', 'UnitFileState=disabled');
   const found = warnings(world).filter((line) => line.startsWith('lb1'));
   expect(found).toEqual([
-    expect.stringMatching(/: redis\.service is another name of redis-server\.service/),
+    expect.stringMatching(/: redis\.service is an alias of redis-server\.service/),
     expect.stringMatching(/: postgresql\.service does nothing itself and never fails/),
     expect.stringMatching(/ has no unit gone\.service/),
     expect.stringMatching(/: script-like\.service .* never fails/),
@@ -210,20 +210,20 @@ it('preflight says how to set up ssh, and which release to translate for', () =>
   world.lay('unreachable', 'lb2\n');
   world.lay('keepalived-version', 'Keepalived v2.0.20 (01/01,2020)\n');
   const found = warnings(world).join('\n');
-  expect(found).toMatch(/Root on this machine must reach root on lb2 without a question.*ssh-copy-id/);
+  expect(found).toMatch(/This script needs ssh to lb2 without a prompt.*ssh-copy-id/);
   expect(found).toMatch(/lb1: Keepalived 2\.0\.20 reads.*--keepalived 2\.0\.20,/);
 });
 
 it('preflight says before the password that pcs makes no cluster of nodes with different versions', () => {
   const world = worldOf(() => ({}));
-  expect(warnings(world).join('\n')).not.toContain('different versions');
+  expect(warnings(world).join('\n')).not.toContain('the same versions');
   const versionOfLb2 = (program: string, text: string) =>
     world.lay('hook', `if [[ "$name $* $STUB_NODE" == "${program} lb2" ]]; then echo "${text}"; exit; fi\n`);
   // RHEL's packages have their revision in it, which pcs does not compare.
   versionOfLb2('crm_resource --version', 'Pacemaker 2.1.5-9.el9');
-  expect(warnings(world).join('\n')).not.toContain('different versions');
+  expect(warnings(world).join('\n')).not.toContain('the same versions');
   versionOfLb2('corosync -v', "Corosync Cluster Engine, version '3.1.9'");
-  expect(warnings(world).join('\n')).toMatch(/different versions \(pcs .* 3\.1\.7 and pcs .* 3\.1\.9\)/);
+  expect(warnings(world).join('\n')).toMatch(/same versions .* found pcs .* 3\.1\.7 and pcs .* 3\.1\.9\./);
 });
 
 it('backup.sh notes which services systemd starts at boot, and rollback.sh enables these again and names the others', () => {

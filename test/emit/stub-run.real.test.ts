@@ -160,7 +160,7 @@ describe('migrate.sh with stubs for its tools', () => {
     expect(cutover('--rollback', `${world.folder}/other-rollback.sh`).output).toMatch(
       /does not belong to the plan/,
     );
-    expect(cutover('--rollback', `${world.folder}/none.sh`).output).toMatch(/There is no .*none\.sh/);
+    expect(cutover('--rollback', `${world.folder}/none.sh`).output).toMatch(/none\.sh does not exist/);
     expect(world.calls('systemctl').filter(({ words }) => words[0] === 'disable')).toEqual([]);
     expect(cutover().output).not.toMatch(/rollback\.sh\. Name it/);
   });
@@ -256,7 +256,7 @@ describe('migrate.sh with stubs for its tools', () => {
     );
     expect(refused.output).toMatch(/--accept-new-mac\. To keep the virtual MAC address/);
     const accepted = world.run('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);
-    expect(accepted.output).toMatch(/is on vrrp\.51 of lb1 and has .*\(--accept-new-mac\)/);
+    expect(accepted.output).toMatch(/is on vrrp\.51 of lb1 and gets .*\(--accept-new-mac\)/);
     expect(accepted.status).toBe(0);
     world.lay('addresses', 'lb1 192.0.2.50 vrrp.51 32\nlb1 192.0.2.51 eth0 32\n');
     const otherPrefix = world.run('migrate.sh', ['--step', 'preflight', '--accept-new-mac']);

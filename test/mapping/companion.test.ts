@@ -195,6 +195,6 @@ describe('a secret', () => {
   it('is missed before anything is changed', () => {
     const script = scriptOf(plan, 'migrate.sh');
     expect(script).toMatch(/^hooks\[preflight\]\+=' check_secrets'$/m);
-    expect(() => putIn(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(/ has none/);
+    expect(() => putIn(script, '', { PATH: process.env['PATH'] ?? '' })).toThrow(/ is missing or empty/);
   });
 });
