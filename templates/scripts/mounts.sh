@@ -7,18 +7,18 @@ check_mounts() {
     if [[ ${plan["agent $id"]:-} != ocf:heartbeat:Filesystem || -z ${plan["group $id"]:-} ]]; then continue; fi
     directory=${parameter_of["$id directory"]}
     active=${pacemaker["runs $id"]:-}
-    if [[ -n $active ]] && is_reachable "$active" && on "$active" mountpoint -q -- "$directory"; then
+    if [[ -n $active ]] && is_reachable "$active" && on_node "$active" mountpoint -q -- "$directory"; then
       ok "$directory is mounted on $active"
     else
-      bad "$directory is not mounted on ${active:-any node}, and $id runs on ${active:-no node}"
+      not_ok "$directory is not mounted on ${active:-any node}, and $id runs on ${active:-no node}"
     fi
     others=
     for node in "${reachable_nodes[@]}"; do
-      if [[ $node != "$active" ]] && on "$node" node_has_mounted "${parameter_of["$id device"]:-}" "$directory"; then
+      if [[ $node != "$active" ]] && on_node "$node" node_has_mounted "${parameter_of["$id device"]:-}" "$directory"; then
         others+=" $node"
       fi
     done
-    judge "$directory is mounted on no other node" \
+    report_check "$directory is mounted on no other node" \
       "$directory or its device is mounted on$others, where $id does not run" test -z "$others"
   done
 }

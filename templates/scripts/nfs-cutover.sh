@@ -1,5 +1,5 @@
 # Hands the running NFS server to Pacemaker without a restart.
-hooks[as_if]+=' assume_standby_servers_stopped'
+hooks[simulate_options]+=' assume_standby_servers_stopped'
 hooks[after_stop]+=' take_over_nfs_server'
 hooks[when_managed]+=' configure_nfs_nodes'
 
@@ -14,7 +14,7 @@ queue_nfs_server() { # FILE WORD...
   for word in "${@:2}"; do
     if [[ $word != nfs_server_scope=* ]] || ! agent_lacks_nfs_scope; then words+=("$word"); fi
   done
-  queue pcs -f "$1" "${words[@]}"
+  add_to_queue pcs -f "$1" "${words[@]}"
 }
 
 # Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. They really stop only
@@ -25,7 +25,7 @@ assume_standby_servers_stopped() {
   read_nfs_plan
   if [[ -z ${nfs[server]} || $changing == yes ]]; then return 0; fi
   for node in "${nodes[@]}"; do
-    if [[ $node == "${owner_of[${nfs[group]}]:-$node}" ]]; then continue; fi
+    if [[ $node == "${active_node[${nfs[group]}]:-$node}" ]]; then continue; fi
     printf '%s\n' --op-inject "${nfs[server]}_monitor_0@$node=7"
   done
 }
@@ -34,14 +34,14 @@ take_over_nfs_server() {
   local active
   local -A nfs
   read_nfs_plan
-  active=${owner_of[${nfs[group]:-none}]:-}
+  active=${active_node[${nfs[group]:-none}]:-}
   if [[ -z $active ]]; then return 0; fi
-  run on_each "$(list_nfs_nodes)" node_disable_nfs_server "$active" "$WORK_DIR/nfs-server-before"
+  run on_nodes "$(list_nfs_nodes)" node_disable_nfs_server "$active" "$WORK_DIR/nfs-server-before"
   if [[ -n ${nfs[state]} ]]; then
-    run on "$active" node_link_statd_directory "${nfs[state]}" ||
+    run on_node "$active" node_link_statd_directory "${nfs[state]}" ||
       warn "${nfs[state]} cannot be prepared, so clients of NFS 3 may lose their locks at each move."
   fi
-  if [[ -n ${nfs[notifier]} ]]; then run on "$active" node_skip_lock_notification "${nfs[notifier]}"; fi
+  if [[ -n ${nfs[notifier]} ]]; then run on_node "$active" node_skip_lock_notification "${nfs[notifier]}"; fi
 }
 
 # Disables the start of the NFS server at boot, and stops it on a standby node. RECORD saves the previous state of the
@@ -93,8 +93,8 @@ configure_nfs_nodes() {
   if [[ -z ${nfs[notifier]} ]]; then return 0; fi
   sources=${parameter_of["${nfs[notifier]} source_host"]:-}
   # shellcheck disable=SC2086 # one word for each VIP
-  run on_each "$(list_nfs_nodes)" node_name_nfs_vips ${sources//,/ }
-  if [[ -z ${nfs[state]} ]]; then run on_each "$(list_nfs_nodes)" node_link_statd_directory /var/lib/nfs; fi
+  run on_nodes "$(list_nfs_nodes)" node_name_nfs_vips ${sources//,/ }
+  if [[ -z ${nfs[state]} ]]; then run on_nodes "$(list_nfs_nodes)" node_link_statd_directory /var/lib/nfs; fi
 }
 
 # Adds each VIP without a host name to /etc/hosts, because sm-notify refuses to send from such an address. Any name

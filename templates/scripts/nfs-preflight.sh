@@ -1,5 +1,5 @@
 # Checks that Pacemaker can take over the NFS server while it runs. These checks are read-only.
-hooks[more_needs]+=' check_nfs_server'
+hooks[preflight]+=' check_nfs_server'
 
 check_nfs_server() {
   local id active directory exports=()
@@ -7,26 +7,26 @@ check_nfs_server() {
   read_nfs_plan
   if [[ -z ${nfs[server]} ]]; then return 0; fi
   if [[ $changing == yes ]]; then
-    if ! on "${cluster[inside]%% *}" crm_resource --query-xml --resource "${nfs[server]}" >/dev/null 2>&1; then
+    if ! on_node "${cluster[inside]%% *}" crm_resource --query-xml --resource "${nfs[server]}" >/dev/null 2>&1; then
       warn "This plan adds the NFS server to a running cluster. First run systemctl disable nfs-server on every node," \
         "and stop the server on the nodes without ${nfs[group]}."
     fi
     return 0
   fi
   active=$(find_nfs_holder)
-  # find_owners reports VIPs that are on no node or on several nodes.
+  # find_active_nodes reports VIPs that are on no node or on several nodes.
   if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
   for id in $(list_nfs_members Filesystem); do
-    ask_each "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
+    query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \
       "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
-    tell_answers
+    report_findings
   done
   for id in ${nfs[exports]}; do
     directory=${parameter_of["$id directory"]:-}
     exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
   done
-  ask_each "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
-  tell_answers
+  query_nodes "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
+  report_findings
 }
 
 node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE

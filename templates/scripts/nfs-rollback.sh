@@ -8,10 +8,10 @@ give_back_nfs_server() {
   read_nfs_plan
   if [[ -z ${nfs[server]} ]]; then return 0; fi
   # The servers start before Keepalived, because its health checks may need the server on every node.
-  run on_each "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
+  run on_nodes "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
     warn "nfs-server.service has not started on every node where it ran before: systemctl status nfs-server"
   active=$(find_nfs_holder)
-  if [[ -n $active && -z ${plan["stays ${nfs[group]}"]:-} && $active != "$(best_of "${nfs[group]}")" ]]; then
+  if [[ -n $active && -z ${plan["stays ${nfs[group]}"]:-} && $active != "$(find_preferred_node "${nfs[group]}")" ]]; then
     warn "Keepalived will move ${nfs[group]} away from $active, without fencing. Check afterwards that the disk is" \
       "mounted on one node only."
   fi
@@ -24,7 +24,7 @@ release_shared_nfs_state() {
   local -A nfs
   read_nfs_plan
   if [[ -z ${nfs[state]} ]]; then return 0; fi
-  run on_each "${reachable_nodes[*]}" node_release_shared_nfs_state "${nfs[state]}" ||
+  run on_nodes "${reachable_nodes[*]}" node_release_shared_nfs_state "${nfs[state]}" ||
     warn "The state of the NFS clients could not be moved to the local disk: see the messages above."
 }
 
@@ -35,7 +35,7 @@ report_shared_nfs_state() {
   read_nfs_plan
   if [[ -z ${nfs[state]} || $dry_run == yes ]]; then return 0; fi
   for node in "${reachable_nodes[@]}"; do
-    if ! on "$node" node_uses_shared_nfs_state "${nfs[state]}"; then continue; fi
+    if ! on_node "$node" node_uses_shared_nfs_state "${nfs[state]}"; then continue; fi
     warn "$node: /var/lib/nfs is still mounted from the shared disk. If Keepalived moves ${nfs[group]} now, two nodes" \
       "have the disk mounted. Run these commands soon on $node. They restart the server, so clients lose their locks:" \
       "systemctl stop nfs-server rpc-statd rpc_pipefs.target; killall -w rpc.statd; umount -R /var/lib/nfs;" \

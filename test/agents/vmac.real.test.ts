@@ -309,9 +309,9 @@ function leavingFunctions(folder: string): string {
     'leave_virtual_interfaces',
     'set_arp_ignore',
     'restore_arp_ignore',
-    'placeholders',
+    'list_placeholders',
     'remove_address',
-    'delete_unused',
+    'delete_unused_interfaces',
   ];
   const functions = names.map((name) => functionOf(plan, `node_${name}`, 'migrate.sh')).join('\n');
   // /run is that of this machine.

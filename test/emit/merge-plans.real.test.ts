@@ -158,7 +158,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     const { said, cib } = merge(before, pair([one, two]), (text) =>
       text.replace('</constraints>', `${own.join('')}$&`),
     );
-    expect(said.match(/^say .* goes.*/gm)).toEqual([
+    expect(said.match(/^say .* (?:is removed|leaves the plan).*/gm)).toEqual([
       'say mine was added by hand, and is removed because the resource that it refers to is gone.',
     ]);
     expect(cib).not.toContain('"VI_2"');

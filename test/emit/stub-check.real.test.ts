@@ -98,7 +98,7 @@ describe('check.sh with stubs for its tools', () => {
     const world = migrated('same address elsewhere');
     world.lay('addresses', (world.read('addresses') ?? '').replace(gone, '') + more);
     const { status, output } = world.run('check.sh', []);
-    expect(output.match(/NOT OK .* is on/g)).toHaveLength(1);
+    expect(output.match(/NOT OK .* is (?:on|down)/g)).toHaveLength(1);
     expect(output).toMatch(message);
     expect(status).toBe(1);
   });
@@ -167,7 +167,7 @@ describe('check.sh with stubs for its tools', () => {
       `if [[ "$name $*" == 'cibadmin --query --scope constraints' ]]; then echo '${found}'; fi\n`,
     );
     const { output } = world.run('check.sh', []);
-    expect(output.match(/^(?:NOT OK|note) .* holds .*/gm)).toEqual([
+    expect(output.match(/^(?:NOT OK|note) .* pins .*/gm)).toEqual([
       'NOT OK  a manual move still pins VI_1 to a node or bans it from one (cli-prefer-VI_1). Run: crm_resource --clear --resource VI_1',
       'NOT OK  a manual move still pins VI_1_ip1 to a node or bans it from one (cli-ban-VI_1_ip1-on-lb2). Run: crm_resource --clear --resource VI_1_ip1',
       'note    until 2999-01-01 00:00:00Z a manual move pins VI_1 to a node or bans it from one (cli-ban-VI_1-on-lb1). To undo it: crm_resource --clear --resource VI_1',

@@ -51,7 +51,7 @@ describe('a script that meets the cluster of another plan', () => {
     expect(before).toMatch(
       /has the standard profile, and this script converts it to the fast .* --agents standard$/m,
     );
-    expect(before).toContain('The cluster keeps its name, lb1-lb2.');
+    expect(before).toContain('The cluster keeps its name, lb1-lb2,');
     expect(before).toMatch(/token changes from (\d+) ms to 3000 ms.* token: \1ms /);
     expect(before).toContain('install /usr/lib/ocf/resource.d/kp2pcm/vip on lb1');
     expect(listAgents(world)).toEqual([]);
@@ -68,7 +68,7 @@ describe('a script that meets the cluster of another plan', () => {
     const brief = world.run('../earlier-check.sh', ['--brief']);
     expect([full.status, brief.status]).toEqual([1, 3]);
     expect(full.output).toMatch(current);
-    expect(brief.output).toMatch(/^UNKNOWN - The cluster has the plan .*\n$/);
+    expect(brief.output).toMatch(/^UNKNOWN - The cluster runs the plan .*\n$/);
     expect(brief.output).toMatch(current);
     // The check.sh of earlier releases advises deleting each VIP of this file that it does not know.
     expect(world.read('work/places')).toBe('');

@@ -50,7 +50,7 @@ afterEach(() => world.remove());
 
 /** Runs functions of a script while node1 is the active node. */
 function callIn(script: string, commands: string) {
-  const state = `collect_node_functions; find_this_node; find_reachable_nodes; look; changing=no
+  const state = `collect_node_functions; find_this_node; find_reachable_nodes; collect_node_facts; changing=no
     pacemaker+=(['runs nfs-fs']=node1 ['runs nfs-server']=node1)`;
   return world.call(script, `${standIns}\n${state}\n${commands}`);
 }
@@ -91,7 +91,7 @@ describe('the preflight for an NFS server', () => {
 });
 
 describe('the cutover of an NFS server', () => {
-  const takeOver = () => callIn('migrate.sh', 'find_owners; take_over_nfs_server; configure_nfs_nodes');
+  const takeOver = () => callIn('migrate.sh', 'find_active_nodes; take_over_nfs_server; configure_nfs_nodes');
   const giveBack = () =>
     callIn('rollback.sh', 'release_shared_nfs_state; give_back_nfs_server; report_shared_nfs_state');
   const scopeFile = 'files/node2/etc/systemd/system/nfs-server.service.d/kp2pcm.conf';
@@ -161,7 +161,8 @@ describe('the cutover of an NFS server', () => {
     ['name="nfs_ip"', false],
   ])('sets the scope in one way only if the agent has %s', (metadata, hasParameter) => {
     world.lay('ocf/resource.d/heartbeat/nfsserver', metadata);
-    const commands = 'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_command; configure_nfs_nodes';
+    const commands =
+      'OCF_ROOT=$STUB_WORLD/ocf; for_each_command plan queue_plan_command; configure_nfs_nodes';
     const { output } = callIn('migrate.sh', commands);
     expect(output.includes('nfs_server_scope=nfs-192.0.2.200')).toBe(hasParameter);
     expect(world.read(scopeFile)?.includes('echo nfs-192.0.2.200 >')).toBe(hasParameter ? undefined : true);

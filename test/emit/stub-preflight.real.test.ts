@@ -62,9 +62,7 @@ it('preflight stops at a script that restarts Keepalived, with its line, and mis
 it('preflight stops where a database that an address follows is promoted on another node', () => {
   const world = new StubWorld(planOf('companion/follows-database'));
   worlds.push(world);
-  expect(warnings(world).join()).toMatch(
-    /VI_REDIS follows redis-clone, which is not promoted on any node/,
-  );
+  expect(warnings(world).join()).toMatch(/VI_REDIS follows redis-clone, which is not promoted on any node/);
   const located =
     'resource redis-clone is running on: db2 Promoted\nresource redis-clone is running on: db1 ';
   world.lay('hook', `if [[ "$name $1" == 'crm_resource --locate' ]]; then echo '${located}'; fi\n`);
@@ -236,7 +234,7 @@ it('backup.sh notes which services systemd starts at boot, and rollback.sh enabl
   // A second backup does not forget what the first has seen.
   expect(world.run('backup.sh', []).status).toBe(0);
   const { output } = world.call('rollback.sh', 'reachable_nodes=(lb2)\nrestore_units');
-  expect(output).toMatch(/nginx\.service on lb2 .*: systemctl enable --now nginx\.service/);
+  expect(output).toMatch(/nginx\.service on lb2, .*: systemctl enable --now nginx\.service/);
   const enabled = world.calls('systemctl').filter(({ words }) => words[0] === 'enable');
   expect(enabled).toEqual([
     { node: 'lb2', program: 'systemctl', words: ['enable', '--now', 'haproxy.service'] },
