@@ -22,7 +22,7 @@ export function quoteXml(text: string): string {
  * Replaces spaces and non-ASCII characters in attribute values with character references. The XML then survives
  * programs that split their input at whitespace.
  */
-export function valuesAsWords(xml: string): string {
+export function escapeSpacesInValues(xml: string): string {
   return xml.replace(/"[^"]*"/g, (value) => value.replace(/[^!-~]/gu, toCharacterReference));
 }
 
@@ -32,10 +32,10 @@ function toCharacterReference(character: string): string {
 
 /** Returns the text as an XML comment. */
 export function commentXml(text: string): string {
-  return `<!-- ${withoutHyphenPairs(text)} -->`;
+  return `<!-- ${separateHyphens(text)} -->`;
 }
 
 /** Makes a text safe for an XML comment, which may neither contain two hyphens in a row nor end with a hyphen. */
-export function withoutHyphenPairs(text: string): string {
+export function separateHyphens(text: string): string {
   return text.replace(/-(?=-)/g, '- ').replace(/-$/, '- .');
 }

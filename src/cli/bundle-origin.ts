@@ -9,19 +9,19 @@ import { type BuildIdentity, describeBuild, thisBuild } from '../emit/build-iden
 import { checksumsName } from '../emit/scripts.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { damageOf, savedText } from './disk-file-tree.ts';
+import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
 import { ifReadable } from './if-readable.ts';
-import { shellPipe, splitWord } from './inputs.ts';
-import { meaningOf, type Options, parseArguments } from './parse-arguments.ts';
-import { type CommandResult, type Session, wrongUse } from './session.ts';
+import { shellPipe, splitNodeArgument } from './inputs.ts';
+import { getOptionHelp, type Options, parseArguments } from './parse-arguments.ts';
+import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
-import { alteredFiles } from './write-bundle.ts';
+import { findAlteredFiles } from './write-bundle.ts';
 
 /**
  * Options that control what happens to the result, and not the translation itself. An output directory does not record
  * them.
  */
-export const passing: ReadonlySet<string> = new Set<keyof Options>([
+export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
   'output',
   'overwrite',
   'check',
@@ -37,19 +37,21 @@ export const passing: ReadonlySet<string> = new Set<keyof Options>([
  * Returns the arguments with which the same output directory can be written again, or undefined if a file came through
  * a pipe.
  */
-export function givenArguments({ words, options, io }: Session): string[] | undefined {
-  const isPassing = words.map(splitWord).some(({ file }) => file === '-' || shellPipe.test(file));
-  return isPassing ? undefined : argumentsOf(words, options, io.cwd);
+export function listArgumentsToRecord({ words, options, io }: Session): string[] | undefined {
+  const isPassing = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
+  return isPassing ? undefined : toArgumentList(words, options, io.cwd);
 }
 
-export function argumentsOf(words: readonly string[], options: Options, cwd: string): string[] {
+export function toArgumentList(words: readonly string[], options: Options, cwd: string): string[] {
   const flags = Object.entries(options).flatMap(([name, value]) => {
-    if (passing.has(name) || value === undefined) return [];
+    if (unrecordedOptions.has(name) || value === undefined) return [];
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
     if (typeof value === 'boolean') return [value ? `--${flag}` : `--no-${flag}`];
-    return [`--${flag}=${name === 'companion' ? fromHere(value, cwd) : value}`];
+    return [`--${flag}=${name === 'companion' ? toRelativePath(value, cwd) : value}`];
   });
-  const files = words.map(splitWord).map(({ name, file }) => (name ? `${name}=` : '') + fromHere(file, cwd));
+  const files = words
+    .map(splitNodeArgument)
+    .map(({ name, file }) => (name ? `${name}=` : '') + toRelativePath(file, cwd));
   return [...flags, ...(files.some((file) => file.startsWith('-')) ? ['--'] : []), ...files];
 }
 
@@ -57,19 +59,19 @@ export function argumentsOf(words: readonly string[], options: Options, cwd: str
  * Makes a path relative to the working directory, because the repository may have a different location on another
  * machine.
  */
-function fromHere(file: string, cwd: string): string {
+function toRelativePath(file: string, cwd: string): string {
   return isAbsolute(file) ? relative(cwd, file).split(sep).join('/') : file;
 }
 
 export function readChecksumsText(directory: string): string {
-  return ifReadable(() => savedText(join(directory, checksumsName))) ?? '';
+  return ifReadable(() => readNormalizedText(join(directory, checksumsName))) ?? '';
 }
 
 /**
  * Parses the version and the recorded arguments from the first line of kp2pcm.sha256. Both are undefined for a
  * directory of kp2pcm 0.1.0.
  */
-function originOf(directory: string) {
+function readChecksumsHeader(directory: string) {
   const [, writtenBy, given] =
     /^# kp2pcm (\d[\w.+-]*)(?: (.+?))?\r?\n/.exec(readChecksumsText(directory)) ?? [];
   return { writtenBy, given };
@@ -77,7 +79,7 @@ function originOf(directory: string) {
 
 /** Returns the build of kp2pcm that wrote an output directory, or undefined if the directory does not record it. */
 export function readBuild(directory: string): BuildIdentity | undefined {
-  const { writtenBy: version } = originOf(directory);
+  const { writtenBy: version } = readChecksumsHeader(directory);
   const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
   return version === undefined ? undefined : { version, ...(scriptCode !== undefined && { scriptCode }) };
 }
@@ -87,14 +89,17 @@ export function readBuild(directory: string): BuildIdentity | undefined {
  *
  * @param shown the name of the directory in a message
  */
-export function readRememberedArguments(directory: string, shown: string): ReturnType<typeof readArguments> {
-  const { given } = originOf(directory);
+export function readRecordedArguments(
+  directory: string,
+  shown: string,
+): ReturnType<typeof parseRecordedArguments> {
+  const { given } = readChecksumsHeader(directory);
   if (given === undefined) {
-    const damage = damageOf(readChecksumsText(directory));
+    const damage = describeFileDamage(readChecksumsText(directory));
     const why = damage === undefined ? 'does not record the input files' : `cannot be used: ${damage}`;
     return { problem: `${checksumsName} in '${shown}' ${why}` };
   }
-  const found = readArguments(given);
+  const found = parseRecordedArguments(given);
   return 'problem' in found
     ? { problem: `the first line of ${checksumsName} in '${shown}' cannot be used: ${found.problem}` }
     : found;
@@ -103,13 +108,16 @@ export function readRememberedArguments(directory: string, shown: string): Retur
 /**
  * For `--check` without files: returns the session with the files and options that the output directory has recorded.
  */
-export function remembered(session: Session, directory: string): Session | CommandResult {
+export function restoreRecordedArguments(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
   const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
-  const refuse = (summary: string, help = nameThem) => wrongUse(useFindings.notRemembered, { summary, help });
-  const found = readRememberedArguments(directory, output);
+  const refuse = (summary: string, help = nameThem) =>
+    failWithUsageError(useFindings.notRemembered, { summary, help });
+  const found = readRecordedArguments(directory, output);
   if ('problem' in found) return refuse(found.problem);
-  const missing = found.words.find((word) => !existsSync(resolve(session.io.cwd, splitWord(word).file)));
+  const missing = found.words.find(
+    (word) => !existsSync(resolve(session.io.cwd, splitNodeArgument(word).file)),
+  );
   if (missing !== undefined)
     return refuse(
       `'${output}' was written from ${missing}, which is not in the working directory`,
@@ -119,7 +127,9 @@ export function remembered(session: Session, directory: string): Session | Comma
 }
 
 /** Parses recorded arguments. They are validated like a command line, because anybody may have edited them. */
-function readArguments(text: string): Pick<Session, 'words' | 'options'> | { readonly problem: string } {
+function parseRecordedArguments(
+  text: string,
+): Pick<Session, 'words' | 'options'> | { readonly problem: string } {
   const words = ifReadable((): unknown => JSON.parse(text));
   if (!Array.isArray(words) || !words.every((word) => typeof word === 'string'))
     return { problem: 'it has no list of arguments' };
@@ -129,7 +139,7 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
     return { problem: 'its arguments are not those of a translation' };
   const { invocation } = parsed;
-  const other = Object.keys(invocation.options).find((name) => passing.has(name));
+  const other = Object.keys(invocation.options).find((name) => unrecordedOptions.has(name));
   return other === undefined ? invocation : { problem: `'--${other}' is not allowed in that line` };
 }
 
@@ -137,19 +147,19 @@ function readArguments(text: string): Pick<Session, 'words' | 'options'> | { rea
  * Warns about each option that the output directory was last written with and that is missing now, if its absence
  * changes the plan.
  */
-export async function missedOptions(plan: Plan, directory: string, session: TranslationRequest) {
-  const found = readArguments(originOf(directory).given ?? '');
+export async function reportOmittedOptions(plan: Plan, directory: string, session: TranslationRequest) {
+  const found = parseRecordedArguments(readChecksumsHeader(directory).given ?? '');
   if ('problem' in found) return [];
   const said: Diagnostic[] = [];
   for (const [name, value] of Object.entries(found.options)) {
     if (session.options[name as keyof Options] !== undefined) continue;
     const former = await translateFiles({ ...session, options: { ...session.options, [name]: value } });
     if ('exitCode' in former || comparePlans(former.plan, plan).length === 0) continue;
-    const [flag = ''] = argumentsOf([], { [name]: value }, session.io.cwd);
+    const [flag = ''] = toArgumentList([], { [name]: value }, session.io.cwd);
     said.push(
       report(useFindings.optionLeftOut, {
         summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
-        detail: `This changes the plan. The meaning of the option: ${meaningOf(flag.replace(/=.*/s, ''))}.`,
+        detail: `This changes the plan. The meaning of the option: ${getOptionHelp(flag.replace(/=.*/s, ''))}.`,
         help: `to keep the option, write the directory again with ${quoteText(flag)}`,
       }),
     );
@@ -161,7 +171,7 @@ export async function missedOptions(plan: Plan, directory: string, session: Tran
  * Explains why an output directory is out of date: a file was edited, the configuration changed, or another version of
  * kp2pcm wrote it.
  */
-export function reasonsOfDifference(
+export function explainOutdatedDirectory(
   directory: string,
   output: string,
   stored: Plan | undefined,
@@ -169,25 +179,25 @@ export function reasonsOfDifference(
 ): Diagnostic[] {
   const said: Diagnostic[] = [];
   const regenerate = 'write the directory again with kp2pcm regenerate, and review the difference';
-  const say = (summary: string, help = regenerate) =>
+  const addReason = (summary: string, help = regenerate) =>
     said.push(report(useFindings.bundleDiffers, { summary, help }));
   const build = readBuild(directory);
-  const altered = alteredFiles(directory).join(', ');
+  const altered = findAlteredFiles(directory).join(', ');
   if (altered !== '')
-    say(`edited or missing in '${output}': ${altered}`, 'restore the file, or use --overwrite');
+    addReason(`edited or missing in '${output}': ${altered}`, 'restore the file, or use --overwrite');
   const changed = `the configuration or an option has changed since '${output}' was written`;
   if (isSameBuild(build, thisBuild)) {
-    if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) say(changed);
+    if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
     return said;
   }
   // Another build may translate the same configuration into a different plan, so the plans cannot be compared directly.
   const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
-  if (hasChanged) say(changed);
+  if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>
     build?.version === thisBuild.version ? describeBuild(one) : one.version;
   const other = build ? `kp2pcm ${describe(build)}` : 'an earlier release of kp2pcm';
   const current = describe(thisBuild);
-  say(
+  addReason(
     `${other} wrote '${output}', and this is ${current}${hasChanged ? '' : ': this alone may explain the difference'}`,
   );
   return said;

@@ -7,10 +7,10 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { assumedNodeName, nodeNameOfFile } from '../node-name.ts';
 import type { NodeInput } from '../translation.ts';
-import { namesIn, statusOf } from './disk-file-tree.ts';
-import { configurationIn, resolveInputs } from './inputs.ts';
-import { loadBundle } from './read-bundle.ts';
-import { type CommandResult, exitCodes, type Session, wrongUse } from './session.ts';
+import { listDirectory, statIfExists } from './disk-file-tree.ts';
+import { findKeepalivedConf, resolveInputs } from './inputs.ts';
+import { loadOutputDirectory } from './read-bundle.ts';
+import { type CommandResult, exitCodes, failWithUsageError, type Session } from './session.ts';
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 
 /** Runs `kp2pcm diff OLD NEW`. */
@@ -18,42 +18,42 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const { io, options } = session;
   const { cwd } = io;
   const [old = '', next = ''] = session.words;
-  const [before, after] = [diffSide(old, cwd), diffSide(next, cwd)];
-  const given = [before, after].map((side) => givenName(side, session));
+  const [before, after] = [resolveDiffSide(old, cwd), resolveDiffSide(next, cwd)];
+  const given = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
-  if (areFiles && !given.includes(undefined) && given[0] !== given[1]) return differentNodes(old, next);
+  if (areFiles && !given.includes(undefined) && given[0] !== given[1]) return reportDifferentNodes(old, next);
   // If each side is a single file, both files belong to the same node, even if their directories are called old/ and
   // new/.
   const [onlyName = assumedNodeName] = [
     ...given,
     ...[after, before].map(({ files: [file, ...more] }) =>
-      file === undefined || more.length > 0 ? undefined : nodeNameOfFile(configurationIn(file) ?? file),
+      file === undefined || more.length > 0 ? undefined : nodeNameOfFile(findKeepalivedConf(file) ?? file),
     ),
   ].filter((name) => name !== undefined);
   const nodesOf = ({ files }: DiffSide) =>
     resolveInputs({ words: files, cwd, nodes: options.nodes, onlyName }).value.nodes;
-  const aliases = aliasesOf(nodesOf(before), nodesOf(after));
+  const aliases = buildFileAliases(nodesOf(before), nodesOf(after));
   const first = await loadSide(before, { ...session, words: before.files, onlyName, aliases });
   if ('exitCode' in first) return first;
   const second = await loadSide(after, { ...session, words: after.files, onlyName, earlierPlan: first.plan });
   if ('exitCode' in second) return second;
-  return compare(first, second, session);
+  return compareAndRender(first, second, session);
 }
 
 /** Returns the node name that the command line gives explicitly, if the side consists of a single file. */
-function givenName({ files }: DiffSide, { io, options }: Session): string | undefined {
+function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): string | undefined {
   const [node, ...more] = resolveInputs({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
   return node?.named && more.length === 0 ? node.name : undefined;
 }
 
-function differentNodes(old: string, next: string): CommandResult {
-  return wrongUse(useFindings.notComparable, {
+function reportDifferentNodes(old: string, next: string): CommandResult {
+  return failWithUsageError(useFindings.notComparable, {
     summary: `${old} and ${next} belong to different nodes, but diff compares an old and a new version of one cluster`,
     help: 'give the files of all nodes on both sides: kp2pcm diff OLD/ NEW/, or kp2pcm diff lb1=OLD1,lb2=OLD2 lb1=NEW1,lb2=NEW2',
   });
 }
 
-export function compare(
+export function compareAndRender(
   before: Compared,
   after: Compared,
   { options: { format, texts }, colours }: Session,
@@ -84,18 +84,18 @@ interface DiffSide {
  * Interprets an argument of `diff` as an output directory, a directory of configurations, a list NODE=FILE,NODE=FILE,
  * or a file.
  */
-function diffSide(word: string, cwd: string): DiffSide {
+function resolveDiffSide(word: string, cwd: string): DiffSide {
   const path = resolve(cwd, word);
-  const status = word === '-' ? undefined : statusOf(path);
+  const status = word === '-' ? undefined : statIfExists(path);
   if (!status?.isDirectory()) return { word, files: status ? [word] : word.split(',') };
-  const names = namesIn(path);
+  const names = listDirectory(path);
   if (!names) return { word, files: [], problem: 'cannot be read' };
   if (names.includes('plan.json')) return { word, files: [] };
   // The directory is a copy of /etc/keepalived, so its other files are includes and not further nodes.
-  if (configurationIn(path) !== undefined) return { word, files: [path] };
-  const directories = names.filter((name) => configurationIn(join(path, name)) !== undefined);
+  if (findKeepalivedConf(path) !== undefined) return { word, files: [path] };
+  const directories = names.filter((name) => findKeepalivedConf(join(path, name)) !== undefined);
   const isConfiguration = (name: string) =>
-    /^[^.=][^=]*\.conf$/.test(name) && statusOf(join(path, name))?.isFile();
+    /^[^.=][^=]*\.conf$/.test(name) && statIfExists(join(path, name))?.isFile();
   const found = directories.length > 0 ? directories : names.filter(isConfiguration);
   if (found.length === 0)
     return { word, files: [], problem: 'is not an output directory and contains no configuration' };
@@ -108,7 +108,7 @@ function diffSide(word: string, cwd: string): DiffSide {
  * directory.
  * Without this, `diff old.conf new.conf` would report every generated line that mentions a file name.
  */
-function aliasesOf(before: readonly NodeInput[], after: readonly NodeInput[]): Map<string, string> {
+function buildFileAliases(before: readonly NodeInput[], after: readonly NodeInput[]): Map<string, string> {
   const aliases = new Map<string, string>();
   for (const { name, path } of before) {
     const alias = after.find((node) => node.name === name)?.path;
@@ -120,12 +120,13 @@ function aliasesOf(before: readonly NodeInput[], after: readonly NodeInput[]): M
 
 async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Compared | CommandResult> {
   const { word, files, problem } = side;
-  if (problem !== undefined) return wrongUse(useFindings.notComparable, { summary: `'${word}' ${problem}` });
+  if (problem !== undefined)
+    return failWithUsageError(useFindings.notComparable, { summary: `'${word}' ${problem}` });
   if (files.length === 0) {
-    const bundle = loadBundle(word, request);
+    const bundle = loadOutputDirectory(word, request);
     if ('exitCode' in bundle || bundle.plan) return bundle;
     const summary = `plan.json in '${word}' cannot be used: ${bundle.planProblem ?? 'it is missing'}`;
-    return wrongUse(useFindings.badPlan, { summary });
+    return failWithUsageError(useFindings.badPlan, { summary });
   }
   const translated = await translateFiles(request);
   if (!('exitCode' in translated)) {

@@ -7,15 +7,15 @@ import { renderTreesAsMarkdown, renderTreesAsText } from '../diff/render-trees.t
 import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { visibleJson } from '../shell/quote-text.ts';
-import { reasonsOfDifference } from './bundle-origin.ts';
+import { explainOutdatedDirectory } from './bundle-origin.ts';
 import {
   findOutputDirectories,
+  formatRelativePath,
   reportNoOutputDirectory,
   requireDirectories,
   restoreSession,
-  showPath,
 } from './output-directories.ts';
-import { loadBundle, withEarlierPlan } from './read-bundle.ts';
+import { addEarlierPlan, loadOutputDirectory } from './read-bundle.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
@@ -30,19 +30,19 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
   const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
   // One tree may be inside the other one.
   const listDirectories = (top: string, other: string): Set<string> =>
-    new Set(findOutputDirectories(top, other).map((path) => showPath(top, path)));
+    new Set(findOutputDirectories(top, other).map((path) => formatRelativePath(top, path)));
   const [inOld, inNew] = [listDirectories(oldTop, newTop), listDirectories(newTop, oldTop)];
   const directories = [...new Set([...inOld, ...inNew])].sort(compareText);
   if (directories.length === 0) return reportNoOutputDirectory(words);
-  const enter = (cwd: string): Session => ({ ...session, io: { ...io, cwd }, options: {} });
+  const createSessionIn = (cwd: string): Session => ({ ...session, io: { ...io, cwd }, options: {} });
   const clusters: ClusterComparison[] = [];
   const unchanged: string[] = [];
   for (const directory of directories) {
-    const before = inOld.has(directory) ? loadBundle(directory, enter(oldTop)) : undefined;
-    const after = inNew.has(directory) ? loadBundle(directory, enter(newTop)) : undefined;
+    const before = inOld.has(directory) ? loadOutputDirectory(directory, createSessionIn(oldTop)) : undefined;
+    const after = inNew.has(directory) ? loadOutputDirectory(directory, createSessionIn(newTop)) : undefined;
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
-    const state = after && (await regenerateInMemory(directory, after, enter(newTop)));
+    const state = after && (await regenerateInMemory(directory, after, createSessionIn(newTop)));
     // Edits in the old tree are not reported, because they are not part of this change.
     const comparison = compareDirectory({
       directory,
@@ -76,8 +76,7 @@ async function regenerateInMemory(
 ): Promise<Pick<DirectoryPair, 'regenerated' | 'problem'>> {
   const path = join(session.io.cwd, directory);
   const restored = await restoreSession(path, session);
-  const translated =
-    'exitCode' in restored ? restored : await translateFiles(withEarlierPlan(restored, path));
+  const translated = 'exitCode' in restored ? restored : await translateFiles(addEarlierPlan(restored, path));
   if ('exitCode' in translated) {
     const error = translated.diagnostics?.find(({ severity }) => severity === 'error');
     return { problem: error ? `${error.summary} (${error.code})` : 'the translation has failed' };
@@ -85,6 +84,6 @@ async function regenerateInMemory(
   const { plan, input } = translated;
   const artefacts = emitArtefacts(plan, undefined, input.options.pcs);
   if (diffArtefacts(stored.artefacts, artefacts).length === 0) return {};
-  const reasons = reasonsOfDifference(path, directory, stored.plan, plan).map(({ summary }) => summary);
+  const reasons = explainOutdatedDirectory(path, directory, stored.plan, plan).map(({ summary }) => summary);
   return { regenerated: { files: { plan, artefacts, build: thisBuild }, reasons } };
 }

@@ -32,44 +32,44 @@ const mostLinks = 40;
  * @param copied the directories that contain the given files
  * @param trees the directories that are copies of a node's /etc/keepalived
  */
-export function linkFollower(
+export function createLinkResolver(
   copied: readonly string[],
   trees: readonly string[],
 ): (path: string) => Followed {
-  const nodes = trees.map((directory) => ({ directory, top: topOf(directory) }));
+  const nodes = trees.map((directory) => ({ directory, top: findCopyRoot(directory) }));
   nodes.sort((one, other) => other.top.length - one.top.length);
   const isCopied = (path: string) => copied.some((directory) => isBelow(path, directory));
   return (start) => {
     let links = 0;
-    const follow = (path: string): Followed => {
+    const resolveLinks = (path: string): Followed => {
       const node = nodes.find(({ top }) => isBelow(path, top));
       if (!node && !isCopied(path)) return { path };
-      const parent = follow(dirname(path));
+      const parent = resolveLinks(dirname(path));
       const here = join(parent.path, basename(path));
       // readlinkSync throws if the path is not a symbolic link.
       const target = links < mostLinks ? ifReadable(() => readlinkSync(here)) : undefined;
       if (target === undefined) return { ...parent, path: here };
       links++;
       if (!isAbsolute(target)) {
-        const near = follow(resolve(parent.path, target));
+        const near = resolveLinks(resolve(parent.path, target));
         const isLost = node?.top !== '/' && links < mostLinks && !existsSync(near.path);
         return isLost ? { link: target, ...near } : near;
       }
       const place = node && inOwnTree(`${node.directory}/keepalived.conf`, target);
       const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
-      const own = inTree === undefined ? undefined : follow(inTree);
+      const own = inTree === undefined ? undefined : resolveLinks(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;
       // The link was created on this machine, and points to another copied file.
       if (isCopied(target) && !copied.some((directory) => isBelow('/etc/keepalived', directory)))
-        return follow(target);
+        return resolveLinks(target);
       return { path: own?.path ?? target, link: target };
     };
-    return follow(start);
+    return resolveLinks(start);
   };
 }
 
 /** Returns the directory that corresponds to `/` in the copy of a node's files. */
-export function topOf(configuration: string): string {
+export function findCopyRoot(configuration: string): string {
   const [, end = ''] = /((?:\/etc)?\/keepalived)$/.exec(configuration.split(sep).join('/')) ?? [];
   return configuration.slice(0, configuration.length - end.length) || '/';
 }
@@ -107,7 +107,7 @@ interface DiskFileTreeOptions {
 /** Returns a file tree that reads from the disk. Each file is read only once, so that all nodes see the same text. */
 export function diskFileTree(options: DiskFileTreeOptions): FileTree {
   const { root, directories = new Map<string, string>(), trees = [], given } = options;
-  const follow = linkFollower(directories.size > 0 ? [...directories.values()] : [root], trees);
+  const follow = createLinkResolver(directories.size > 0 ? [...directories.values()] : [root], trees);
   const locate = (path: string) => {
     const directory = [...directories].find(([name]) => path === name || path.startsWith(`${name}/`));
     return follow(directory ? join(directory[1], path.slice(directory[0].length)) : resolve(root, path));
@@ -117,7 +117,7 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
     const named = given.get(path);
     if (named && 'content' in named) return named.content;
     const { path: place, link } = named ? follow(named.path) : locate(path);
-    const content = readDisk(place, named ? 'named' : 'included');
+    const content = readFileContent(place, named ? 'named' : 'included');
     if (link !== undefined) return { ...content, link };
     return content.kind !== 'text' && named?.remedy !== undefined
       ? { ...content, remedy: named.remedy }
@@ -137,7 +137,7 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
           try {
             return readdirSync(path);
           } catch (error) {
-            const reason = unreadableBecause(error, path);
+            const reason = classifyReadError(error, path);
             if (link === undefined && reason.kind !== 'forbidden') return [];
             // Return the unreadable directory as a match. Otherwise it would appear to be empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
@@ -150,7 +150,7 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
           // A dangling link in a copy counts as existing, because its target may exist on the node.
           return link !== undefined || existsSync(place);
         },
-        isDirectory: (path) => statusOf(locate(path).path)?.isDirectory() ?? false,
+        isDirectory: (path) => statIfExists(locate(path).path)?.isDirectory() ?? false,
       });
       return [...found, ...closed];
     },
@@ -163,14 +163,14 @@ export function diskFileTree(options: DiskFileTreeOptions): FileTree {
  * Keepalived, because reading anything else might never end. Keepalived also rejects executable files, but that is not
  * checked here, because a copy may have a different mode than the original.
  */
-export function readDisk(path: string, role: 'named' | 'included'): FileContent {
+export function readFileContent(path: string, role: 'named' | 'included'): FileContent {
   try {
     const stats = statSync(path);
     if (stats.isDirectory()) return { kind: 'directory' };
     if (stats.isFile() && stats.size > maxFileBytes) return { kind: 'too-large' };
     return role === 'named' || stats.isFile() ? readFile(path) : { kind: 'special' };
   } catch (error) {
-    return unreadableBecause(error, path);
+    return classifyReadError(error, path);
   }
 }
 
@@ -204,11 +204,11 @@ export async function readStandardInput(stdin: AsyncIterable<Uint8Array>): Promi
   return decodeText(Buffer.concat(chunks));
 }
 
-function unreadableBecause(error: unknown, path: string): FileContent {
+function classifyReadError(error: unknown, path: string): FileContent {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ENAMETOOLONG') return { kind: 'missing' };
   if (code === 'EISDIR') return { kind: 'directory' };
-  const stats = statusOf(path);
+  const stats = statIfExists(path);
   return { kind: 'forbidden', ...(stats && { mode: (stats.mode & 0o777).toString(8).padStart(3, '0') }) };
 }
 
@@ -216,12 +216,12 @@ function unreadableBecause(error: unknown, path: string): FileContent {
  * Returns the file status of a path, following symbolic links. Returns undefined if the path is missing or not
  * accessible.
  */
-export function statusOf(path: string): Stats | undefined {
+export function statIfExists(path: string): Stats | undefined {
   return ifReadable(() => statSync(path));
 }
 
 /** Returns the sorted names of the entries in a directory, or undefined if the directory cannot be read. */
-export function namesIn(directory: string): string[] | undefined {
+export function listDirectory(directory: string): string[] | undefined {
   return ifReadable(() => readdirSync(directory).sort(compareText));
 }
 
@@ -235,7 +235,7 @@ export function listSubdirectories(directory: string): string[] {
 }
 
 /** Reads a file that kp2pcm wrote, undoing any change of encoding or line endings by an editor or Git. */
-export function savedText(path: string): string {
+export function readNormalizedText(path: string): string {
   const bytes = readFileSync(path);
   const content = decodeText(bytes);
   const text = content.kind === 'text' ? content.text.replace(/^\ufeff/, '') : bytes.toString('utf8');
@@ -243,7 +243,7 @@ export function savedText(path: string): string {
 }
 
 /** Describes obvious damage to a generated file, such as UTF-16 encoding or merge conflict markers. */
-export function damageOf(text: string): string | undefined {
+export function describeFileDamage(text: string): string | undefined {
   if (text.includes('\0')) return 'it was saved as UTF-16: save it as UTF-8';
   if (/^(?:<{7}|>{7}) /m.test(text))
     return 'it contains an unresolved merge conflict: keep one version, or write the directory again with -o';

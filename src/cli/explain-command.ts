@@ -8,7 +8,7 @@ import {
   suggestKeywords,
   suggestOption,
 } from '../emit/keyword-page.ts';
-import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
+import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
 
 const columns = 92;
 
@@ -17,7 +17,7 @@ const columns = 92;
  */
 export function runExplain({ words: [word] }: Session): CommandResult {
   if (word === undefined)
-    return printed(
+    return toCommandResult(
       catalogue.map(({ code, severity, title }) => `${code}  ${severity.padEnd(8)} ${title}\n`).join(''),
     );
   return /^(?:KP)?\d\w*$|^KP/i.test(word) ? explainCode(word) : explainKeyword(word);
@@ -29,7 +29,7 @@ function explainCode(word: string): CommandResult {
   if (finding) {
     const { code, severity, title, explanation } = finding;
     const text = explanation.split('\n').flatMap((line) => wrapText(line, columns));
-    return printed(`${severity}[${code}]: ${title}\n\n${text.join('\n')}\n`);
+    return toCommandResult(`${severity}[${code}]: ${title}\n\n${text.join('\n')}\n`);
   }
   // Suggest the first code that differs in exactly one character.
   const near = catalogue.find(
@@ -37,7 +37,7 @@ function explainCode(word: string): CommandResult {
       code.length === wanted.length &&
       [...code].filter((character, index) => character !== wanted[index]).length === 1,
   );
-  return wrongUse(useFindings.unknownCode, {
+  return failWithUsageError(useFindings.unknownCode, {
     summary: `there is no message '${word}'`,
     help: near ? `did you mean ${near.code} (${near.title})?` : 'kp2pcm explain lists all messages',
   });
@@ -45,20 +45,20 @@ function explainCode(word: string): CommandResult {
 
 function explainKeyword(word: string): CommandResult {
   const found = findKeywords(word);
-  if (found.length > 0) return printed(renderKeywordPages(found));
+  if (found.length > 0) return toCommandResult(renderKeywordPages(found));
   const lists = findListsWithOption(word);
-  if (lists.length > 0) return printed(renderOptionPages(word, lists));
+  if (lists.length > 0) return toCommandResult(renderOptionPages(word, lists));
   const [, form] = lineForms.find(([pattern]) => pattern.test(word)) ?? [];
   const [summary, help] = form
     ? [
         `${form} is not a keyword: Keepalived processes such a line before it reads keywords`,
         "grammar/README.md in kp2pcm's source explains include, definitions, conditions (@id), ~SEQ and ~LST",
       ]
-    : [`there is no keyword and no message '${word}'`, nearTo(word)];
-  return wrongUse(useFindings.unknownKeyword, { summary, help });
+    : [`there is no keyword and no message '${word}'`, suggestSimilarWord(word)];
+  return failWithUsageError(useFindings.unknownKeyword, { summary, help });
 }
 
-function nearTo(word: string): string {
+function suggestSimilarWord(word: string): string {
   const option = suggestOption(word);
   if (option !== undefined) return `did you mean ${option}? kp2pcm explain -- ${option} explains it`;
   const near = suggestKeywords(word).slice(0, 3);

@@ -1,8 +1,8 @@
 import { basename, join, resolve } from 'node:path';
 import { assumedNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
 import type { HostFile } from '../survey/translation-command.ts';
-import { listSubdirectories, namesIn, readDisk, statusOf } from './disk-file-tree.ts';
-import { configurationIn, splitWord } from './inputs.ts';
+import { listDirectory, listSubdirectories, readFileContent, statIfExists } from './disk-file-tree.ts';
+import { findKeepalivedConf, splitNodeArgument } from './inputs.ts';
 
 /** Documents, scripts and templates can contain a vrrp_instance without being the configuration of a host. */
 const otherFormats = /\.(?:md|rst|html?|j2|jinja2?|erb|tm?pl|sh|py|ya?ml|json|diff|patch)$/i;
@@ -10,9 +10,9 @@ const otherFormats = /\.(?:md|rst|html?|j2|jinja2?|erb|tm?pl|sh|py|ya?ml|json|di
 /** Finds the hosts that the arguments of `survey` name. A host that several arguments name is listed once. */
 export function findHosts(words: readonly string[], cwd: string): HostFile[] {
   const hosts = words.flatMap((word): HostFile[] => {
-    const { name, file: path } = splitWord(word);
+    const { name, file: path } = splitNodeArgument(word);
     if (name !== undefined) return [{ name, path }];
-    if (statusOf(resolve(cwd, path))?.isDirectory()) return findHostsIn(path, cwd);
+    if (statIfExists(resolve(cwd, path))?.isDirectory()) return findHostsIn(path, cwd);
     return [{ name: nameHostOfFile(resolve(cwd, path)), path }];
   });
   return [...new Map(hosts.map((host) => [`${host.name}=${resolve(cwd, host.path)}`, host])).values()];
@@ -24,16 +24,16 @@ function nameHostOfFile(absolutePath: string): string {
 
 function findHostsIn(directory: string, cwd: string): HostFile[] {
   const absolute = resolve(cwd, directory);
-  const main = configurationIn(absolute);
+  const main = findKeepalivedConf(absolute);
   if (main !== undefined) return [{ name: nameHostOfFile(main), path: directory }];
   // The other files in the tree of a host are included files, not further hosts.
-  if (statusOf(join(absolute, 'etc/keepalived'))?.isDirectory())
+  if (statIfExists(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
   // A symbolic link is followed only if it leads directly to a host, so that the search cannot loop.
   const searched = new Set(listSubdirectories(absolute));
-  const subdirectories = (namesIn(absolute) ?? []).filter(
+  const subdirectories = (listDirectory(absolute) ?? []).filter(
     (name) =>
-      searched.has(name) || (!name.startsWith('.') && configurationIn(join(absolute, name)) !== undefined),
+      searched.has(name) || (!name.startsWith('.') && findKeepalivedConf(join(absolute, name)) !== undefined),
   );
   return [
     ...findHostFiles(absolute).map((name) => ({
@@ -49,16 +49,18 @@ function findHostsIn(directory: string, cwd: string): HostFile[] {
  * lb1.conf.bak are skipped.
  */
 function findHostFiles(directory: string): string[] {
-  const files = (namesIn(directory) ?? []).filter(
+  const files = (listDirectory(directory) ?? []).filter(
     (name) =>
-      !name.startsWith('.') && !otherFormats.test(name) && !statusOf(join(directory, name))?.isDirectory(),
+      !name.startsWith('.') &&
+      !otherFormats.test(name) &&
+      !statIfExists(join(directory, name))?.isDirectory(),
   );
   const isConf = (name: string): boolean => /\.conf$/i.test(name);
   const named = new Set(files.filter(isConf).map(nodeNameOfFile));
   return files.filter((name) => {
     if (isConf(name)) return true;
     if (named.has(nodeNameOfFile(name))) return false;
-    const content = readDisk(join(directory, name), 'included');
+    const content = readFileContent(join(directory, name), 'included');
     return content.kind === 'text' && /^[ \t\ufeff]*vrrp_instance\s/m.test(content.text);
   });
 }

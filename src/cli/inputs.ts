@@ -9,7 +9,7 @@ import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from
 import { quoteText } from '../shell/quote-text.ts';
 import { checkNodeNames } from '../translate-given.ts';
 import type { NodeInput } from '../translation.ts';
-import { linkFollower, namesIn, statusOf, topOf } from './disk-file-tree.ts';
+import { createLinkResolver, findCopyRoot, listDirectory, statIfExists } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
 
 /** The name under which standard input appears in messages, in generated files and in the file tree. */
@@ -54,16 +54,16 @@ export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/
 /** Finds the nodes, their names and the common directory of the files, without reading a file. */
 export function resolveInputs(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
-  const given = words.map((word) => givenBy(word, cwd));
+  const given = words.map((word) => resolveFileArgument(word, cwd));
   const places = given.flatMap(({ place }) => place ?? []);
-  const root = places.length === 0 ? cwd : commonDirectory(places);
+  const root = places.length === 0 ? cwd : findCommonDirectory(places);
   const directories =
     root === '/' ? nameDirectories(places.map((place) => posix.dirname(place))) : new Map<string, string>();
-  const inTree = (file: Given) => treePath(file, root, directories);
+  const getTreePath = (file: Given) => toTreePath(file, root, directories);
   const [lone] = given.length === 1 && given[0]?.name === undefined ? given : [];
-  const nameless = lone ? [] : given.filter((file) => toldName(file) === undefined);
+  const nameless = lone ? [] : given.filter((file) => deriveNodeName(file) === undefined);
   const nodes = (nameless.length > 0 ? [] : given).flatMap((file) =>
-    nodesOf(file, inTree(file), file === lone, request),
+    createNodeInputs(file, getTreePath(file), file === lone, request),
   );
   const diagnostics = [
     // An empty argument, or NAME= without a file, usually comes from an unset shell variable.
@@ -84,39 +84,42 @@ export function resolveInputs(request: InputRequest): Reported<Inputs> {
     const summary = "standard input ('-') is given more than once";
     diagnostics.push(report(useFindings.standardInputTwice, { summary }));
   }
-  const files = new Map(given.map((file) => [inTree(file), file.path]));
+  const files = new Map(given.map((file) => [getTreePath(file), file.path]));
   return { value: { nodes, root, directories, files }, diagnostics };
 }
 
-function toldName({ name, place = '' }: Given): string | undefined {
+function deriveNodeName({ name, place = '' }: Given): string | undefined {
   return name ?? nodeNameOfFile(place) ?? nodeNameOfDirectory(place);
 }
 
 /**
  * Splits an argument of the form `NAME=FILE` or `FILE`. A node name cannot contain a slash, so `./a=b.conf` is a path.
  */
-export function splitWord(word: string): { readonly name: string | undefined; readonly file: string } {
+export function splitNodeArgument(word: string): {
+  readonly name: string | undefined;
+  readonly file: string;
+} {
   const [, name, file = ''] = /^(?:([^=/]+)=)?(.*)$/s.exec(word) ?? [];
   return { name, file };
 }
 
-function givenBy(word: string, cwd: string): Given {
-  const { name, file } = splitWord(word);
+function resolveFileArgument(word: string, cwd: string): Given {
+  const { name, file } = splitNodeArgument(word);
   if (file === '-') return { word, name };
-  const inDirectory = configurationIn(resolve(cwd, file));
+  const inDirectory = findKeepalivedConf(resolve(cwd, file));
   const path = (inDirectory ?? resolve(cwd, file)).split(sep).join('/');
   if (shellPipe.test(path)) return { word, name, path };
   return { word, name, path, place: path, isDirectory: inDirectory !== undefined };
 }
 
 /** Finds keepalived.conf in a directory, or in its subdirectory etc/keepalived or keepalived. */
-export function configurationIn(directory: string): string | undefined {
+export function findKeepalivedConf(directory: string): string | undefined {
   const candidates = ['etc/keepalived', '', 'keepalived'].map((path) =>
     join(directory, path, 'keepalived.conf'),
   );
   return candidates.find((candidate) => {
-    const { path, link } = linkFollower([directory], [dirname(candidate)])(candidate);
-    return link !== undefined || statusOf(path)?.isFile();
+    const { path, link } = createLinkResolver([directory], [dirname(candidate)])(candidate);
+    return link !== undefined || statIfExists(path)?.isFile();
   });
 }
 
@@ -125,7 +128,7 @@ export function configurationIn(directory: string): string | undefined {
  * machine.
  * A lone keepalived.conf is not assumed to be in such a copy, because kp2pcm may be running on the node itself.
  */
-function absoluteIncludes({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
+function chooseIncludeLookup({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
   return isTree || (!isOnly && place.endsWith('/keepalived.conf')) ? 'own-tree' : 'this-machine';
 }
@@ -134,7 +137,7 @@ function absoluteIncludes({ place = '', isDirectory }: Given, isOnly: boolean): 
  * Returns the deepest directory that contains all the files. File names are shown relative to it, so that no output
  * depends on the working directory.
  */
-function commonDirectory(paths: readonly string[]): string {
+function findCommonDirectory(paths: readonly string[]): string {
   const [first = [], ...others] = paths.map((path) => posix.dirname(path).split('/'));
   const differs = first.findIndex((directory, index) =>
     others.some((directories) => directories[index] !== directory),
@@ -146,20 +149,22 @@ function commonDirectory(paths: readonly string[]): string {
 /** Names each directory by the shortest unique ending of its path, so that no output contains a full path. */
 function nameDirectories(directories: readonly string[]): Map<string, string> {
   const distinct = [...new Set(directories)];
-  const ending = (directory: string, length: number) => directory.split('/').slice(-length).join('/');
+  const getPathEnding = (directory: string, length: number) => directory.split('/').slice(-length).join('/');
   return new Map(
     distinct.map((directory) => {
       let length = 1;
       while (
-        distinct.some((other) => other !== directory && ending(other, length) === ending(directory, length))
+        distinct.some(
+          (other) => other !== directory && getPathEnding(other, length) === getPathEnding(directory, length),
+        )
       )
         length++;
-      return [ending(directory, length), directory];
+      return [getPathEnding(directory, length), directory];
     }),
   );
 }
 
-function treePath(
+function toTreePath(
   { name, path, place }: Given,
   root: string,
   directories: ReadonlyMap<string, string>,
@@ -173,16 +178,16 @@ function treePath(
 }
 
 /** Returns the nodes for which a file is read. A file can serve several nodes only if it is the only file. */
-function nodesOf(
+function createNodeInputs(
   file: Given,
   path: string,
   isOnly: boolean,
   { nodes = [], onlyName }: InputRequest,
 ): NodeInput[] {
-  const input = { path, absoluteIncludes: absoluteIncludes(file, isOnly) };
-  const names = isOnly ? nodes : [toldName(file) ?? assumedNodeName];
+  const input = { path, absoluteIncludes: chooseIncludeLookup(file, isOnly) };
+  const names = isOnly ? nodes : [deriveNodeName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
-  const told = onlyName ?? (file.isDirectory ? toldName(file) : nodeNameOfFile(file.place ?? ''));
+  const told = onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
   // If the file name is not a valid node name, use the default name. Only an explicit node name can be an error.
   const name = told !== undefined && isNodeName(told) ? told : assumedNodeName;
   return [{ ...input, name, named: false }];
@@ -202,11 +207,11 @@ export async function readCompanionFile(
 ) {
   if (wish === false) return undefined;
   const path = resolve(wish === undefined ? root : io.cwd, wish ?? companionName);
-  if (wish === undefined && (root === '/' || !statusOf(path)?.isFile())) return undefined;
-  const name = nameOf(path, root);
+  if (wish === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
+  const name = toDisplayName(path, root);
   const content = await readOnce(path);
   if (content.kind !== 'text' || content.encoding !== 'utf-8')
-    return { path, name, diagnostics: [unreadable(name, content)], sources: [] };
+    return { path, name, diagnostics: [reportUnreadableYaml(name, content)], sources: [] };
   const { readCompanion } = await import('../companion/companion.ts');
   const { shownCompanion } = await import('../companion/shown-companion.ts');
   const { value, diagnostics } = readCompanion(content.text, name);
@@ -229,24 +234,24 @@ export async function readCompanionFile(
  * Warns about files that are probably meant as kp2pcm.yaml but are not read, because they are in the wrong directory or
  * have a name such as `kp2pcm.yml`.
  */
-export function companionsNotRead(
+export function reportUnreadYamlFiles(
   configurations: readonly string[],
   root: string,
   cwd: string,
 ): Diagnostic[] {
   const around = configurations
     .map((path) => dirname(path))
-    .flatMap((directory) => [directory, topOf(directory)]);
+    .flatMap((directory) => [directory, findCopyRoot(directory)]);
   const directories = [...new Set([root, cwd, ...around])].filter(
     (directory) => dirname(directory) !== directory,
   );
   return directories.flatMap((directory) => {
-    const names = namesIn(directory) ?? [];
+    const names = listDirectory(directory) ?? [];
     // If the directory has a kp2pcm.yaml, files with similar names are probably copies of it and are ignored.
     const isNamed = names.includes(companionName);
     const meant = isNamed
       ? [companionName].filter(() => directory !== root)
-      : names.filter(isNearlyCompanion);
+      : names.filter(resemblesKp2pcmYaml);
     const [reason, remedy] = isNamed
       ? ['it is not in the common directory of the configurations', 'move']
       : [`the file must be named ${companionName}`, 'rename'];
@@ -260,14 +265,14 @@ export function companionsNotRead(
   });
 }
 
-function isNearlyCompanion(name: string): boolean {
+function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
   // similarWord treats names with different digits as unrelated, so the digits are removed before the comparison.
   return similarWord(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 
 /** Returns the name of a file for generated output, which must not contain absolute paths of this machine. */
-function nameOf(path: string, root: string): string {
+function toDisplayName(path: string, root: string): string {
   const way = posix.relative(root, path.split(sep).join('/'));
   return way.startsWith('../') || root === '/' ? posix.basename(path) : way;
 }
@@ -282,15 +287,15 @@ const reasons: Readonly<Record<Unreadable, string>> = {
   'too-large': 'it is too large',
 };
 
-function unreadable(name: string, content: FileContent): Diagnostic {
-  const because = (reason: string, help?: string) =>
+function reportUnreadableYaml(name: string, content: FileContent): Diagnostic {
+  const reportReason = (reason: string, help?: string) =>
     report(companionFindings.unreadable, { summary: `${name} cannot be read: ${reason}`, help });
   if (content.kind === 'text')
-    return because(
+    return reportReason(
       'it is not UTF-8',
       'save it as UTF-8 in an editor, or convert it: iconv -f ITS_ENCODING -t UTF-8 FILE > NEWFILE',
     );
-  if (content.form === undefined) return because(reasons[content.kind]);
+  if (content.form === undefined) return reportReason(reasons[content.kind]);
   const { name: form, remedy } = binaryFormInWords(content.form);
-  return because(`it is ${form}`, remedy);
+  return reportReason(`it is ${form}`, remedy);
 }

@@ -7,11 +7,11 @@ import { checksumsName } from '../emit/scripts.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
-import { readRememberedArguments } from './bundle-origin.ts';
-import { listSubdirectories, statusOf } from './disk-file-tree.ts';
-import { splitWord } from './inputs.ts';
-import { withEarlierPlan } from './read-bundle.ts';
-import { type CommandResult, type Session, wrongUse } from './session.ts';
+import { readRecordedArguments } from './bundle-origin.ts';
+import { listSubdirectories, statIfExists } from './disk-file-tree.ts';
+import { splitNodeArgument } from './inputs.ts';
+import { addEarlierPlan } from './read-bundle.ts';
+import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import { translateFiles } from './translate-files.ts';
 import { hasOwnPlan } from './write-bundle.ts';
 
@@ -32,21 +32,21 @@ export function findOutputDirectories(top: string, excluded?: string): string[] 
 
 /** Returns a usage error for the first argument that is not a directory, or undefined if all are directories. */
 export function requireDirectories(words: readonly string[], cwd: string): CommandResult | undefined {
-  const wrong = words.find((word) => word === '' || !statusOf(resolve(cwd, word))?.isDirectory());
+  const wrong = words.find((word) => word === '' || !statIfExists(resolve(cwd, word))?.isDirectory());
   return wrong === undefined
     ? undefined
-    : wrongUse(useFindings.noOutputDirectory, { summary: `'${wrong}' is not a directory` });
+    : failWithUsageError(useFindings.noOutputDirectory, { summary: `'${wrong}' is not a directory` });
 }
 
 export function reportNoOutputDirectory(words: readonly string[]): CommandResult {
-  return wrongUse(useFindings.noOutputDirectory, {
+  return failWithUsageError(useFindings.noOutputDirectory, {
     summary: `there is no output directory of kp2pcm in ${words.map((word) => `'${word}'`).join(' or ')}`,
     help: 'write one first: kp2pcm -o migration lb1.conf lb2.conf',
   });
 }
 
 /** Returns a relative path with forward slashes, for use in messages. */
-export function showPath(from: string, path: string): string {
+export function formatRelativePath(from: string, path: string): string {
   return relative(from, path).split(sep).join('/') || '.';
 }
 
@@ -55,11 +55,12 @@ export function showPath(from: string, path: string): string {
  * The working directory is not recorded, so this function searches for the one in which all recorded files exist.
  */
 export async function restoreSession(directory: string, session: Session): Promise<Session | CommandResult> {
-  const shown = showPath(session.io.cwd, directory);
+  const shown = formatRelativePath(session.io.cwd, directory);
   const help = `write it again with its files: kp2pcm -o ${quoteText(shown)} lb1.conf lb2.conf`;
-  const found = readRememberedArguments(directory, shown);
-  if ('problem' in found) return wrongUse(useFindings.notRemembered, { summary: found.problem, help });
-  const files = found.words.map((word) => splitWord(word).file);
+  const found = readRecordedArguments(directory, shown);
+  if ('problem' in found)
+    return failWithUsageError(useFindings.notRemembered, { summary: found.problem, help });
+  const files = found.words.map((word) => splitNodeArgument(word).file);
   const places = [...listParents(directory), session.io.cwd];
   const locate = (cwd: string): string[] => files.map((file) => resolve(cwd, file));
   const complete = places.filter((cwd) => locate(cwd).every((path) => existsSync(path)));
@@ -68,19 +69,19 @@ export async function restoreSession(directory: string, session: Session): Promi
     ...session,
     io: { ...session.io, cwd },
     words: found.words,
-    options: { ...found.options, ...session.options, output: showPath(cwd, directory) },
+    options: { ...found.options, ...session.options, output: formatRelativePath(cwd, directory) },
   }));
   if (candidates.length === 0)
-    return wrongUse(useFindings.notRemembered, {
+    return failWithUsageError(useFindings.notRemembered, {
       summary: `'${shown}' was written from ${files.join(', ')}, but not all of these files were found`,
       detail: 'kp2pcm searched the working directory and the directories above the output directory.',
       help,
     });
   const [chosen, ...others] =
-    candidates.length > 1 ? await keepSameCluster(candidates, directory) : candidates;
+    candidates.length > 1 ? await keepSessionsOfStoredCluster(candidates, directory) : candidates;
   if (chosen && others.length === 0) return chosen;
-  return wrongUse(useFindings.notRemembered, {
-    summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${showPath(session.io.cwd, cwd)}'`).join(' and in ')}`,
+  return failWithUsageError(useFindings.notRemembered, {
+    summary: `'${shown}' was written from ${files.join(', ')}, and these files exist in ${distinct.map((cwd) => `'${formatRelativePath(session.io.cwd, cwd)}'`).join(' and in ')}`,
     help: 'write the directory again from another working directory, so that its paths name only one set of files',
   });
 }
@@ -95,11 +96,14 @@ function listParents(directory: string): string[] {
  * Keeps the sessions whose files contain a VIP of the stored plan. This tells apart clusters that use the same file
  * names.
  */
-async function keepSameCluster(candidates: readonly Session[], directory: string): Promise<Session[]> {
+async function keepSessionsOfStoredCluster(
+  candidates: readonly Session[],
+  directory: string,
+): Promise<Session[]> {
   const listVips = (plan: Plan): string[] => contentsOf(plan).addresses.map(({ address }) => address);
   const kept: Session[] = [];
   for (const candidate of candidates) {
-    const request = withEarlierPlan(candidate, directory);
+    const request = addEarlierPlan(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // A candidate whose files have errors cannot be ruled out, so it is kept.
@@ -119,16 +123,16 @@ export function relocateMessages(
   restored: Session,
   cwd: string,
 ): Required<Pick<CommandResult, 'diagnostics' | 'sources'>> {
-  const relocate = (file: string): string => showPath(cwd, resolve(restored.io.cwd, pathOf(file)));
-  const move = <T extends { readonly at?: Span }>(item: T): T =>
+  const relocate = (file: string): string => formatRelativePath(cwd, resolve(restored.io.cwd, pathOf(file)));
+  const relocateSpan = <T extends { readonly at?: Span }>(item: T): T =>
     item.at ? { ...item, at: { ...item.at, file: relocate(item.at.file) } } : item;
-  const shown = showPath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
+  const shown = formatRelativePath(cwd, resolve(restored.io.cwd, restored.options.output ?? ''));
   const relocateDiagnostic = (diagnostic: Diagnostic): Diagnostic => ({
-    ...move(diagnostic),
+    ...relocateSpan(diagnostic),
     ...(!diagnostic.at &&
       !diagnostic.summary.includes(`'${shown}'`) && { summary: `${shown}: ${diagnostic.summary}` }),
-    notes: diagnostic.notes.map(move),
-    ...(diagnostic.suggestion && { suggestion: move(diagnostic.suggestion) }),
+    notes: diagnostic.notes.map(relocateSpan),
+    ...(diagnostic.suggestion && { suggestion: relocateSpan(diagnostic.suggestion) }),
   });
   return {
     diagnostics: diagnostics.map(relocateDiagnostic),

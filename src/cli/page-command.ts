@@ -2,8 +2,14 @@ import type { FileTree } from '../../grammar/source/file-tree.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import type { GivenPage } from '../page/translated.ts';
 import { shownCharacters } from '../shown-source.ts';
-import { passing } from './bundle-origin.ts';
-import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
+import { unrecordedOptions } from './bundle-origin.ts';
+import {
+  type CommandResult,
+  exitCodes,
+  failWithUsageError,
+  type Session,
+  toCommandResult,
+} from './session.ts';
 import { translateFiles } from './translate-files.ts';
 
 /**
@@ -13,17 +19,17 @@ import { translateFiles } from './translate-files.ts';
 export async function runPage(session: Session): Promise<CommandResult> {
   const page = session.io.page?.();
   if (page === undefined)
-    return wrongUse(useFindings.noPage, {
+    return failWithUsageError(useFindings.noPage, {
       summary: 'kp2pcm.html is missing from the directory of the program',
       help: 'install kp2pcm again, or run `npm run build:page` in a clone',
     });
-  if (session.words.length === 0) return printed(page);
+  if (session.words.length === 0) return toCommandResult(page);
   const translated = await translateFiles(session);
   if ('exitCode' in translated) return translated;
   const { input, sources, diagnostics, pathOf } = translated;
   const cut = sources.find(({ name }) => hasLongLine(input.files, name));
   if (cut)
-    return wrongUse(useFindings.noPage, {
+    return failWithUsageError(useFindings.noPage, {
       summary: `${cut.name} has a line of more than ${shownCharacters} characters`,
       help: 'split the line, or run kp2pcm page without files and open the file in the browser',
     });
@@ -38,7 +44,7 @@ export async function runPage(session: Session): Promise<CommandResult> {
   // Embed only the translation options. Node names and kp2pcm.yaml are already part of the embedded files.
   const options = Object.fromEntries(
     Object.entries(session.options).filter(
-      ([name]) => !passing.has(name) && !/^(?:nodes|companion)$/.test(name),
+      ([name]) => !unrecordedOptions.has(name) && !/^(?:nodes|companion)$/.test(name),
     ),
   );
   const json = JSON.stringify({ files, options });

@@ -66,21 +66,21 @@ const output: OptionRows = {
   '--texts': 'with --check: also show the changed lines of each file',
   '--emit <name>': [
     `print one file to standard output: ${listChoices(Object.keys(emitted))} (default: migrate)`,
-    emittedNamed,
+    parseEmitName,
   ],
 };
 
 const reading: OptionRows = {
   '--keepalived <release>': [
     `the Keepalived release on the nodes: a series from ${series[0]} to ${series.at(-1)}, or an exact release such as 2.2.7 (default: 2.2)`,
-    keepalivedRelease,
+    parseKeepalivedRelease,
   ],
-  '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', nodeNames],
+  '--nodes <a,b,...>': ['the names of the nodes that share one file with @id lines', parseNodeNames],
 };
 
 const input: OptionRows = {
   ...reading,
-  '--bystander <a,b,...>': ['nodes that never hold a VIP; their files need no vrrp_instance', nodeNames],
+  '--bystander <a,b,...>': ['nodes that never hold a VIP; their files need no vrrp_instance', parseNodeNames],
   '--companion <file>':
     'read fencing, services and node addresses from this file (default: kp2pcm.yaml in the common directory of the given files)',
   '--no-companion': 'do not read kp2pcm.yaml',
@@ -95,7 +95,7 @@ const cluster: OptionRows = {
   '--no-plain': 'write the full scripts, even if the output directory has plain ones',
   '--cluster-name <name>': [
     'the name of the cluster (default: the node names, such as lb1-lb2)',
-    clusterName,
+    parseClusterName,
   ],
   '--quorum <policy>': [
     `the no-quorum-policy of Pacemaker: ${listChoices(quorumPolicies)} (default: ignore for two nodes without fencing, otherwise stop)`,
@@ -144,9 +144,9 @@ const strict: OptionRows = {
 const scenarios: OptionRows = {
   '--scenarios <n>': [
     'the number of scenarios; every single failure is simulated in any case (default: 400, or up to 2000 if that is needed to cover all pairs of failures)',
-    wholeNumber,
+    parseWholeNumber,
   ],
-  '--seed <n>': ['the seed that selects the random scenarios (default: 1)', wholeNumber],
+  '--seed <n>': ['the seed that selects the random scenarios (default: 1)', parseWholeNumber],
   ...createFormatOption(verifyFormats),
   ...messages,
 };
@@ -274,17 +274,17 @@ export function optionsOf(command: Invocation['command']) {
 }
 
 /** Returns the help text of a translation option, given its long flag. */
-export function meaningOf(flag: string): string {
+export function getOptionHelp(flag: string): string {
   return optionsOf('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
 }
 
-function emittedNamed(word: string): Options['emit'] {
+function parseEmitName(word: string): Options['emit'] {
   const found = Object.entries(emitted).find((names) => names.includes(word));
-  return found?.[1] ?? refuse(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
+  return found?.[1] ?? rejectOptionValue(`Allowed choices are ${Object.keys(emitted).join(', ')}.`);
 }
 
 /** Parses a comma-separated list of node names. If the option is repeated, the lists are joined. */
-function nodeNames(list: string, previous: unknown = []): unknown {
+function parseNodeNames(list: string, previous: unknown = []): unknown {
   return [previous, list.split(',').map((name) => name.trim())].flat();
 }
 
@@ -292,24 +292,24 @@ function nodeNames(list: string, previous: unknown = []): unknown {
  * Parses the value of --keepalived. The default series 2.2 gives an empty string, because it must not select one
  * particular 2.2 release.
  */
-function keepalivedRelease(text: string): Release | '' {
+function parseKeepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';
   const choices = `${series.join(', ')}, or a release such as 2.2.7`;
-  return releaseNamed(text) ?? refuse(`Allowed choices are ${choices}.`);
+  return releaseNamed(text) ?? rejectOptionValue(`Allowed choices are ${choices}.`);
 }
 
-function clusterName(name: string): string {
+function parseClusterName(name: string): string {
   if (isClusterName(name)) return name;
-  return refuse(
+  return rejectOptionValue(
     'The name must have 1 to 32 letters, digits, underscores or hyphens, and must not begin with a hyphen.',
   );
 }
 
-function wholeNumber(word: string): number {
-  return /^\d{1,9}$/.test(word) ? Number(word) : refuse('The value must be a whole number.');
+function parseWholeNumber(word: string): number {
+  return /^\d{1,9}$/.test(word) ? Number(word) : rejectOptionValue('The value must be a whole number.');
 }
 
-function refuse(reason: string): never {
+function rejectOptionValue(reason: string): never {
   throw new InvalidArgumentError(reason);
 }
 
@@ -375,7 +375,7 @@ export function parseArguments(
     laterCommands.includes(name) && argv.includes(name) && isFile(name);
   for (const name of commandNames.filter((one) => !isShadowed(one))) {
     const command = name === 'translate' ? program : program.command(name);
-    describe(command, name);
+    configureCommand(command, name);
     command.action(() => {
       const words = command.processedArgs.flat().filter((word) => word !== undefined);
       const options = command.optsWithGlobals<{ -readonly [Name in keyof Options]: Options[Name] }>();
@@ -387,10 +387,10 @@ export function parseArguments(
   let problem: string | undefined;
   try {
     program.parse([...argv], { from: 'user' });
-    problem = invocation && problemOf(invocation);
+    problem = invocation && findOptionConflict(invocation);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode !== 0) problem = problemIn(error, argv);
+    if (error.exitCode !== 0) problem = describeParseError(error, argv);
   }
   // Options may come before or after a subcommand. Those after it take precedence.
   const given: Options[] = [program, ...program.commands].map((command) => command.opts());
@@ -407,12 +407,12 @@ export function parseArguments(
   return invocation ? { kind: 'run', invocation, presentation } : { kind: 'show', text };
 }
 
-function problemIn({ code, message }: CommanderError, argv: readonly string[]): string {
+function describeParseError({ code, message }: CommanderError, argv: readonly string[]): string {
   if (code === 'commander.help') return `there is no command '${argv.at(-1)}'`;
   return message.replace(/^error: /, '').replace(/\.$/, '');
 }
 
-function describe(command: Command, name: Invocation['command']): void {
+function configureCommand(command: Command, name: Invocation['command']): void {
   const { does, takes } = commandForms[name];
   command.description(does);
   for (const [argument, meaning] of Object.entries(takes)) command.argument(argument, meaning);
@@ -425,11 +425,11 @@ function describe(command: Command, name: Invocation['command']): void {
 }
 
 /** Describes an invalid combination of options, or returns undefined if there is none. */
-function problemOf({ command, words, options }: Invocation): string | undefined {
+function findOptionConflict({ command, words, options }: Invocation): string | undefined {
   const { output, emit, check, overwrite, nodes, pcs, strict, texts } = options;
   if (command === 'explain') return undefined;
   if (command === 'regenerate' || command === 'survey' || options.recursive)
-    return findForeignOption(command, options);
+    return findUnsupportedOption(command, options);
   if (output === '') return "the directory name after '-o' is empty";
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
@@ -459,7 +459,7 @@ function problemOf({ command, words, options }: Invocation): string | undefined 
  * Rejects translation options for the commands that work on many clusters. Commander would otherwise pass on any option
  * that comes before the subcommand.
  */
-function findForeignOption(command: Invocation['command'], options: Options): string | undefined {
+function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
   const own = optionsOf(command).filter(({ heading }) => heading === 'Options:');
   const allowed = [...own.map(({ flags }) => flags), ...Object.keys(messages)].map((flags) =>
     new Option(flags).attributeName(),

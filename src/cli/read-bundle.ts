@@ -7,30 +7,30 @@ import { addMissingLists } from '../earlier-releases/stored-plans.ts';
 import { type Plan, planFormat } from '../plan/plan.ts';
 import { artefactNames } from '../translation.ts';
 import { readBuild } from './bundle-origin.ts';
-import { damageOf, savedText } from './disk-file-tree.ts';
+import { describeFileDamage, readNormalizedText } from './disk-file-tree.ts';
 import { ifReadable } from './if-readable.ts';
-import { type CommandResult, type Session, wrongUse } from './session.ts';
+import { type CommandResult, failWithUsageError, type Session } from './session.ts';
 import type { TranslationRequest } from './translate-files.ts';
-import { alteredFiles } from './write-bundle.ts';
+import { findAlteredFiles } from './write-bundle.ts';
 
 /**
  * Adds the plan of an existing output directory to a session, so that the new plan keeps the profile, cluster name and
  * token timeout.
  */
-export function withEarlierPlan(session: Session, directory: string): TranslationRequest {
-  return { ...session, earlierPlan: ifReadable(() => readBundle(directory).plan) };
+export function addEarlierPlan(session: Session, directory: string): TranslationRequest {
+  return { ...session, earlierPlan: ifReadable(() => readOutputDirectory(directory).plan) };
 }
 
 /** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */
-export function loadBundle(directory: string, { io }: Session): Bundle | CommandResult {
+export function loadOutputDirectory(directory: string, { io }: Session): OutputDirectory | CommandResult {
   try {
     const path = resolve(io.cwd, directory);
-    const edited = alteredFiles(path).map((name) => join(directory, name));
+    const edited = findAlteredFiles(path).map((name) => join(directory, name));
     const build = readBuild(path);
-    return { ...readBundle(path), ...(build && { build }), ...(edited.length > 0 && { edited }) };
+    return { ...readOutputDirectory(path), ...(build && { build }), ...(edited.length > 0 && { edited }) };
   } catch (error) {
     const detail = error instanceof Error ? error.message : String(error);
-    return wrongUse(useFindings.notComparable, {
+    return failWithUsageError(useFindings.notComparable, {
       summary: `the directory '${directory}' cannot be read`,
       detail,
     });
@@ -38,7 +38,7 @@ export function loadBundle(directory: string, { io }: Session): Bundle | Command
 }
 
 /** The readable contents of an output directory. */
-interface Bundle extends Compared {
+interface OutputDirectory extends Compared {
   /** The reason why an existing plan.json cannot be used. */
   readonly planProblem?: string;
 }
@@ -47,14 +47,14 @@ interface Bundle extends Compared {
  * Reads the generated files of an output directory. Missing files are left out. Throws if a file exists but cannot be
  * read.
  */
-export function readBundle(directory: string): Bundle {
+export function readOutputDirectory(directory: string): OutputDirectory {
   const artefacts = artefactNames.flatMap((name): ComparedArtefact[] => {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];
     // Only plan.json is normalised. A different encoding or line ending breaks a script, so it must show up as a
     // difference.
-    const text = name === 'plan.json' ? savedText(path) : readFileSync(path, 'utf8');
+    const text = name === 'plan.json' ? readNormalizedText(path) : readFileSync(path, 'utf8');
     // Windows has no executable bit to compare.
     const mode = process.platform === 'win32' ? {} : { executable: (stats.mode & 0o111) !== 0 };
     return [{ name, text, ...mode }];
@@ -64,9 +64,9 @@ export function readBundle(directory: string): Bundle {
 }
 
 /** Parses plan.json. Only the format version and the presence of the required lists are checked, not their contents. */
-function parsePlan(text: string): Pick<Bundle, 'plan' | 'planProblem'> {
+function parsePlan(text: string): Pick<OutputDirectory, 'plan' | 'planProblem'> {
   const plan = ifReadable((): Plan | null => JSON.parse(text));
-  if (plan === undefined) return { planProblem: damageOf(text) ?? 'it is not JSON' };
+  if (plan === undefined) return { planProblem: describeFileDamage(text) ?? 'it is not JSON' };
   if (plan?.format !== planFormat) return { planProblem: `its format is not ${planFormat}` };
   const names = 'nodes instances properties resources constraints files manualSteps fates commands';
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);

@@ -3,15 +3,15 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { readChecksumsText } from './bundle-origin.ts';
 import {
   findOutputDirectories,
+  formatRelativePath,
   relocateMessages,
   reportNoOutputDirectory,
   requireDirectories,
   restoreSession,
-  showPath,
 } from './output-directories.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 import { runTranslate } from './translate-commands.ts';
-import { alteredFiles } from './write-bundle.ts';
+import { findAlteredFiles } from './write-bundle.ts';
 
 const outcomes = ['up to date', 'regenerated', 'out of date', 'failed'] as const;
 
@@ -37,12 +37,12 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
     const result = await regenerateDirectory(directory, session);
     results.push(result);
     if (result.outcome === 'up to date') continue;
-    lines.push(`${visibleLine(showPath(cwd, directory))}: ${result.outcome}\n`);
+    lines.push(`${visibleLine(formatRelativePath(cwd, directory))}: ${result.outcome}\n`);
     lines.push((result.output ?? '').replace(/^(?=.)/gm, '  '));
   }
   return {
     exitCode: results.reduce((worst, { exitCode }) => Math.max(worst, exitCode), 0),
-    output: lines.join('') + summarize(results),
+    output: lines.join('') + summarizeResults(results),
     diagnostics: results.flatMap(({ diagnostics = [] }) => diagnostics),
     sources: results.flatMap(({ sources = [] }) => sources),
   };
@@ -51,7 +51,7 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
 async function regenerateDirectory(directory: string, session: Session): Promise<DirectoryResult> {
   const restored = await restoreSession(directory, session);
   if ('exitCode' in restored) return { ...restored, outcome: 'failed' };
-  const readState = (): string => readChecksumsText(directory) + alteredFiles(directory).join();
+  const readState = (): string => readChecksumsText(directory) + findAlteredFiles(directory).join();
   const { check } = session.options;
   const formerState = check ? undefined : readState();
   const result = await runTranslate(restored);
@@ -69,7 +69,7 @@ async function regenerateDirectory(directory: string, session: Session): Promise
   };
 }
 
-function summarize(results: readonly DirectoryResult[]): string {
+function summarizeResults(results: readonly DirectoryResult[]): string {
   const counts = outcomes.flatMap((wanted) => {
     const count = results.filter(({ outcome }) => outcome === wanted).length;
     return count > 0 ? `${count} ${wanted}` : [];

@@ -8,9 +8,9 @@ import { visibleText } from '../shell/quote-text.ts';
 import { version } from '../version.ts';
 import { runDiff } from './diff-command.ts';
 import { runTreeDiff } from './diff-trees-command.ts';
-import { readDisk, readStandardInput, statusOf } from './disk-file-tree.ts';
+import { readFileContent, readStandardInput, statIfExists } from './disk-file-tree.ts';
 import { runExplain } from './explain-command.ts';
-import { configurationIn } from './inputs.ts';
+import { findKeepalivedConf } from './inputs.ts';
 import { runPage } from './page-command.ts';
 import { examples, type Presentation, parseArguments, severities } from './parse-arguments.ts';
 import { runRegenerate } from './regenerate-command.ts';
@@ -18,9 +18,9 @@ import {
   type CliIo,
   type CommandResult,
   exitCodes,
+  failWithUsageError,
   type Session,
   type TextSink,
-  wrongUse,
 } from './session.ts';
 import { runSurvey } from './survey-command.ts';
 import { runCheck, runInit, runTranslate } from './translate-commands.ts';
@@ -59,12 +59,12 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     }
     const result =
       parsed.kind === 'wrong'
-        ? wrongUse(useFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
+        ? failWithUsageError(useFindings.wrongUse, { summary: parsed.problem, help: parsed.help })
         : await commands[parsed.invocation.command]({
             ...parsed.invocation,
             io,
-            colours: coloursFor(io.stdout, io, presentation),
-            readOnce: onceReader(io),
+            colours: chooseColours(io.stdout, io, presentation),
+            readOnce: createCachingReader(io),
           });
     const { diagnostics = [], output, remark, exitCode } = result;
     // On a terminal, the output comes before the messages. Otherwise a long script would scroll them off the screen.
@@ -75,7 +75,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     if (output && !io.stdout.isTTY) io.stdout.write(output);
     const { failOn } = parsed.kind === 'run' ? parsed.invocation.options : {};
     const fails =
-      failOn !== undefined && diagnostics.some((diagnostic) => isAsSevere(diagnostic.severity, failOn));
+      failOn !== undefined &&
+      diagnostics.some((diagnostic) => isAtLeastAsSevere(diagnostic.severity, failOn));
     return exitCode === exitCodes.done && fails ? exitCodes.different : exitCode;
   } catch (error) {
     // No stage throws for bad input, so an exception is a bug in kp2pcm.
@@ -89,30 +90,30 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 
 /** True if a translation would read this path. An empty file does not count, so that `kp2pcm survey DIR > survey` works. */
 function isConfiguration(path: string): boolean {
-  const status = statusOf(path);
-  if (status?.isDirectory()) return configurationIn(path) !== undefined;
+  const status = statIfExists(path);
+  if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;
   return status !== undefined && (status.size > 0 || !status.isFile());
 }
 
-function onceReader(io: CliIo): Session['readOnce'] {
+function createCachingReader(io: CliIo): Session['readOnce'] {
   const contents = new Map<string | undefined, FileContent>();
   return async (path) => {
     const content =
       contents.get(path) ??
-      (path === undefined ? await readStandardInput(io.stdin) : readDisk(path, 'named'));
+      (path === undefined ? await readStandardInput(io.stdin) : readFileContent(path, 'named'));
     contents.set(path, content);
     return content;
   };
 }
 
-function isAsSevere(severity: Severity, limit: Severity): boolean {
+function isAtLeastAsSevere(severity: Severity, limit: Severity): boolean {
   return severities.indexOf(severity) <= severities.indexOf(limit);
 }
 
 /**
  * Chooses whether the output to a stream is coloured. NO_COLOR applies if it is set and not empty (see no-color.org).
  */
-function coloursFor(stream: TextSink, { env }: CliIo, { color }: Presentation) {
+function chooseColours(stream: TextSink, { env }: CliIo, { color }: Presentation) {
   const isWanted = stream.isTTY && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb';
   return color === 'always' || (color === 'auto' && isWanted) ? terminalColours : noColours;
 }
@@ -130,6 +131,6 @@ function renderDiagnostics(
     case 'sarif':
       return renderSarif(diagnostics, { version, findings: catalogue, pathOf, mainFile: sources[0]?.name });
     case 'human':
-      return renderHuman(diagnostics, { sources, colours: coloursFor(io.stderr, io, presentation) });
+      return renderHuman(diagnostics, { sources, colours: chooseColours(io.stderr, io, presentation) });
   }
 }

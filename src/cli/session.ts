@@ -64,7 +64,7 @@ export interface CommandResult {
 }
 
 /** Returns the result of a command that failed because of its arguments. */
-export function wrongUse(...said: Parameters<typeof report>): CommandResult {
+export function failWithUsageError(...said: Parameters<typeof report>): CommandResult {
   return { exitCode: exitCodes.wrongUse, diagnostics: [report(...said)] };
 }
 
@@ -72,7 +72,7 @@ export function wrongUse(...said: Parameters<typeof report>): CommandResult {
  * Returns the result of a command that prints this output. Undefined output means that the input could not be
  * translated.
  */
-export function printed(output: string | undefined): CommandResult {
+export function toCommandResult(output: string | undefined): CommandResult {
   return output === undefined
     ? { exitCode: exitCodes.notTranslatable }
     : { exitCode: exitCodes.done, output };

@@ -8,15 +8,15 @@ import { exitCodes } from './session.ts';
  * Exits after a failed write to standard output. A closed pipe, as in `kp2pcm …
  * head`, is not an error.
  */
-function leave(error: NodeJS.ErrnoException): never {
+function exitOnWriteError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') process.exit();
   process.stderr.write(`kp2pcm: cannot write the output: ${error.message}\n`);
   process.exit(exitCodes.wrongUse);
 }
 
-const sink = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
+const createTextSink = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
   write: (text: string) =>
-    void (fstatSync(stream.fd).isFile() ? writeFile(stream, text) : stream.write(text)),
+    void (fstatSync(stream.fd).isFile() ? writeAllOrNothing(stream, text) : stream.write(text)),
   isTTY: stream.isTTY ?? false,
 });
 
@@ -24,7 +24,7 @@ const sink = (stream: NodeJS.WriteStream & { readonly fd: number }) => ({
  * Writes a text to a file completely or not at all, so that nobody can run half a script. Node's own stream does not
  * check for partial writes.
  */
-function writeFile(stream: NodeJS.WriteStream & { readonly fd: number }, text: string): void {
+function writeAllOrNothing(stream: NodeJS.WriteStream & { readonly fd: number }, text: string): void {
   const { fd } = stream;
   const formerBytes = fstatSync(fd).size;
   try {
@@ -36,7 +36,7 @@ function writeFile(stream: NodeJS.WriteStream & { readonly fd: number }, text: s
 }
 
 /** Reads the page that the npm package has next to the program. */
-function installedPage(): string | undefined {
+function readInstalledPage(): string | undefined {
   return ifReadable(() =>
     readFileSync(join(dirname(realpathSync(process.argv[1] ?? '')), 'kp2pcm.html'), 'utf8'),
   );
@@ -46,14 +46,14 @@ function installedPage(): string | undefined {
  * Runs the command line with the arguments and streams of this process.
  * @param page returns the HTML page. The single executable passes its embedded copy.
  */
-export function start(page: () => string | undefined = installedPage): void {
-  process.stdout.on('error', leave);
+export function start(page: () => string | undefined = readInstalledPage): void {
+  process.stdout.on('error', exitOnWriteError);
   // Errors on standard error are ignored, so that the output is still written and the exit code stays meaningful.
   process.stderr.on('error', () => {});
   // Only set the exit code. Calling process.exit would discard output that a pipe has not yet consumed.
   void runCli(process.argv.slice(2), {
-    stdout: sink(process.stdout),
-    stderr: sink(process.stderr),
+    stdout: createTextSink(process.stdout),
+    stderr: createTextSink(process.stderr),
     // Standard input is opened only on demand, because opening it takes 2 ms.
     get stdin() {
       return process.stdin;

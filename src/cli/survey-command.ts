@@ -11,12 +11,12 @@ import {
 } from '../survey/survey.ts';
 import { createCommandWriter, type HostFile, toArgument } from '../survey/translation-command.ts';
 import type { Translation } from '../translation.ts';
-import { argumentsOf } from './bundle-origin.ts';
-import { statusOf } from './disk-file-tree.ts';
+import { toArgumentList } from './bundle-origin.ts';
+import { statIfExists } from './disk-file-tree.ts';
 import { findHosts } from './find-hosts.ts';
 import { companionName, resolveInputs } from './inputs.ts';
-import { type CommandResult, printed, type Session, wrongUse } from './session.ts';
-import { givenInput, translateFiles } from './translate-files.ts';
+import { type CommandResult, failWithUsageError, type Session, toCommandResult } from './session.ts';
+import { openInputFiles, translateFiles } from './translate-files.ts';
 
 /** Runs `kp2pcm survey PATHS…`, which finds the clusters among many hosts and reports what each migration needs. */
 export async function runSurvey(given: Session): Promise<CommandResult> {
@@ -29,23 +29,23 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
   const skipped = hosts.filter((host) => 'reason' in host);
   const groups = findClusters(hosts.filter((host) => 'instances' in host));
   if (groups.length === 0)
-    return wrongUse(useFindings.noHosts, {
+    return failWithUsageError(useFindings.noHosts, {
       summary: `no configuration with a vrrp_instance was found in ${session.words.join(', ')}`,
       notes: skipped.slice(0, 10).map(({ path, reason }) => ({ text: `${path}: ${reason}` })),
       help: 'give a directory with HOST/etc/keepalived/keepalived.conf or HOST.conf for each host',
     });
-  const writeCommand = createCommandWriter(argumentsOf([], options, cwd));
+  const writeCommand = createCommandWriter(toArgumentList([], options, cwd));
   const clusters: SurveyedCluster[] = [];
   for (const group of groups) {
     const members = group.hosts.map(({ file }) => file);
     const translation = group.status === 'ambiguous' ? undefined : await translateHosts(members, session);
     clusters.push(describeGroup(group, translation && { ...translation, command: writeCommand(members) }));
   }
-  return printed(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
+  return toCommandResult(renderSurvey({ format: 'kp2pcm.survey/1', clusters, skipped }, format));
 }
 
 async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
-  const given = await givenInput({ ...session, words: [toArgument(file)] });
+  const given = await openInputFiles({ ...session, words: [toArgument(file)] });
   if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
   // Absolute includes of HOST/keepalived.conf are looked up in the host's directory, as they will be when its cluster
   // is translated.
@@ -63,7 +63,7 @@ async function translateHosts(
   const words = hosts.map(toArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
   // Without this, each translation would search the directory of all hosts for a misspelt kp2pcm.yaml.
-  const hasCompanion = statusOf(join(root, companionName)) !== undefined;
+  const hasCompanion = statIfExists(join(root, companionName)) !== undefined;
   const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });
   return 'exitCode' in translated ? { diagnostics: translated.diagnostics ?? [] } : translated;

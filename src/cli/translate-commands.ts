@@ -14,28 +14,40 @@ import { isNotAsWritten } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
-import { givenArguments, missedOptions, reasonsOfDifference, remembered } from './bundle-origin.ts';
-import { compare } from './diff-command.ts';
-import { loadBundle, readBundle, withEarlierPlan } from './read-bundle.ts';
-import { type CommandResult, exitCodes, printed, type Session, wrongUse } from './session.ts';
-import { givenInput, type TranslationRequest, translateFiles } from './translate-files.ts';
-import { changedLines, type EditedFile, writeBundle } from './write-bundle.ts';
+import {
+  explainOutdatedDirectory,
+  listArgumentsToRecord,
+  reportOmittedOptions,
+  restoreRecordedArguments,
+} from './bundle-origin.ts';
+import { compareAndRender } from './diff-command.ts';
+import { addEarlierPlan, loadOutputDirectory, readOutputDirectory } from './read-bundle.ts';
+import {
+  type CommandResult,
+  exitCodes,
+  failWithUsageError,
+  type Session,
+  toCommandResult,
+} from './session.ts';
+import { openInputFiles, type TranslationRequest, translateFiles } from './translate-files.ts';
+import { describeChangedLines, type EditedFile, writeOutputDirectory } from './write-bundle.ts';
 
 /** Runs `kp2pcm FILES…`, the translation itself. */
 export async function runTranslate(given: Session): Promise<CommandResult> {
   const { emit, output, check } = given.options;
   const directory = output === undefined ? undefined : resolve(given.io.cwd, output);
   const isRemembered = check && directory !== undefined && given.words.length === 0;
-  const session = isRemembered ? remembered(given, directory) : given;
+  const session = isRemembered ? restoreRecordedArguments(given, directory) : given;
   if ('exitCode' in session) return session;
   if (emit === 'config')
-    return withInput(session, (input) => {
+    return runWithInput(session, (input) => {
       const { document, ...said } = describeNodes(input);
       return { ...said, ...(document && { text: emitConfig(document) }) };
     });
-  const request = directory === undefined ? session : withEarlierPlan(session, directory);
-  const finish = directory === undefined ? print : check ? compareBundle : replaceBundle;
-  const result = await withPlan(request, finish);
+  const request = directory === undefined ? session : addEarlierPlan(session, directory);
+  const finish =
+    directory === undefined ? printSelectedFile : check ? checkOutputDirectory : replaceOutputDirectory;
+  const result = await runWithPlan(request, finish);
   // Minor messages are hidden from human readers, unless --strict or --fail-on lets messages decide the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
@@ -47,32 +59,32 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
  * ones.
  */
 export function runCheck(session: Session): Promise<CommandResult> {
-  return withPlan(session, (plan) => {
+  return runWithPlan(session, (plan) => {
     const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
       groupFates(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
         return `${kind}: ${directives.map(({ path, places }) => `${path} (${places})`).join(', ')}${more}\n`;
       }),
     );
-    return printed([`${fatesInWords(plan)}\n`, ...named].join(''));
+    return toCommandResult([`${fatesInWords(plan)}\n`, ...named].join(''));
   });
 }
 
 /** Runs `kp2pcm init FILES…`, which prints a draft of kp2pcm.yaml. */
 export function runInit(session: Session): Promise<CommandResult> {
-  return withInput(session, initCompanion);
+  return runWithInput(session, initCompanion);
 }
 
 /** Opens the input files and passes them to `show`, which produces the output. */
-async function withInput(session: Session, show: typeof initCompanion): Promise<CommandResult> {
-  const given = await givenInput(session);
+async function runWithInput(session: Session, show: typeof initCompanion): Promise<CommandResult> {
+  const given = await openInputFiles(session);
   if ('exitCode' in given) return given;
   const { text, diagnostics, sources } = show(given.input);
-  return { ...printed(text), diagnostics, sources, pathOf: given.pathOf };
+  return { ...toCommandResult(text), diagnostics, sources, pathOf: given.pathOf };
 }
 
 /** Translates the input files, and passes the plan to `finish`, which produces the output. */
-async function withPlan(
+async function runWithPlan(
   session: TranslationRequest,
   finish: (plan: Plan, session: TranslationRequest) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
@@ -81,7 +93,8 @@ async function withPlan(
   const { plan, diagnostics, sources, pathOf } = translated;
   const finished = await finish(plan, session);
   const { strict } = session.options;
-  const notStrict = strict && finished.exitCode === exitCodes.done ? strictness(plan, diagnostics) : [];
+  const notStrict =
+    strict && finished.exitCode === exitCodes.done ? reportInexactTranslation(plan, diagnostics) : [];
   return {
     ...finished,
     ...(notStrict.length > 0 && { exitCode: exitCodes.different }),
@@ -92,7 +105,7 @@ async function withPlan(
 }
 
 /** For `--strict`: returns one message that counts everything that is not translated exactly. */
-function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
+function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
   const fates = countFates(plan);
   const counts = [
     [fates.get('approximate') ?? 0, 'approximate'],
@@ -116,45 +129,51 @@ function strictness(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
 }
 
 /** Prints the file that --emit selects. */
-function print(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): CommandResult {
+function printSelectedFile(plan: Plan, { options: { emit = 'migrate.sh', pcs } }: Session): CommandResult {
   const target = targetNames.find((name) => name === emit);
   if (target) {
     const { value, diagnostics } = emitTarget(plan, target, pcs);
-    return { ...printed(value), diagnostics };
+    return { ...toCommandResult(value), diagnostics };
   }
   const wanted = artefactNames.filter((name) => name === emit);
-  return printed(emitArtefacts(plan, wanted, pcs)[0]?.text);
+  return toCommandResult(emitArtefacts(plan, wanted, pcs)[0]?.text);
 }
 
 /** For `-o DIR`: writes all generated files, or none of them. */
-async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<CommandResult> {
+async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): Promise<CommandResult> {
   const { options, io } = session;
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
   const artefacts = emitArtefacts(plan, undefined, pcs);
-  const missed = await missedOptions(plan, directory, session);
-  const result = writeBundle(directory, artefacts, {
+  const missed = await reportOmittedOptions(plan, directory, session);
+  const result = writeOutputDirectory(directory, artefacts, {
     overwrite,
-    given: givenArguments(session),
+    given: listArgumentsToRecord(session),
     gitAttributes: renderGitAttributes(plan.plain ?? false),
   });
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
       const remark = `Written to ${output}: ${names}\n${fatesInWords(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
-      return { exitCode: exitCodes.done, diagnostics: [...result.copies.map(copyKept), ...missed], remark };
+      return {
+        exitCode: exitCodes.done,
+        diagnostics: [...result.copies.map(reportKeptCopy), ...missed],
+        remark,
+      };
     }
     case 'edited': {
-      const { plan: former } = readBundle(directory);
+      const { plan: former } = readOutputDirectory(directory);
       const names = result.files.map(({ name }) => name);
       const written = former ? emitArtefacts(former, names, pcs) : [];
-      const diagnostics = result.files.map((file) => edited(file, output, written, artefacts));
+      const diagnostics = result.files.map((file) => reportEditedFile(file, output, written, artefacts));
       return { exitCode: exitCodes.wrongUse, diagnostics };
     }
     case 'failed':
-      return wrongUse(useFindings.notWritten, { summary: `'${output}' cannot be written: ${result.reason}` });
+      return failWithUsageError(useFindings.notWritten, {
+        summary: `'${output}' cannot be written: ${result.reason}`,
+      });
     case 'foreign':
-      return wrongUse(useFindings.foreignFile, {
+      return failWithUsageError(useFindings.foreignFile, {
         summary: `'${result.name}' in '${output}' was not written by kp2pcm`,
         detail: 'The directory has no plan.json from kp2pcm, so nothing was written.',
         help: 'choose another directory, or move the file',
@@ -162,7 +181,7 @@ async function replaceBundle(plan: Plan, session: TranslationRequest): Promise<C
   }
 }
 
-function copyKept(copy: string): Diagnostic {
+function reportKeptCopy(copy: string): Diagnostic {
   const summary = `${copy} is a copy of the replaced file, which may have been edited`;
   return report(useFindings.copyKept, {
     summary,
@@ -174,7 +193,7 @@ function copyKept(copy: string): Diagnostic {
  * Reports an edited file with its changed lines. The file is compared with its original text if this version can
  * reproduce it, and otherwise with the new text.
  */
-function edited(
+function reportEditedFile(
   { name, text, checksum }: EditedFile,
   directory: string,
   former: readonly Artefact[],
@@ -183,16 +202,16 @@ function edited(
   const isOriginal = (artefact: Artefact) => artefact.name === name && checksumOf(artefact.text) === checksum;
   const original = former.find(isOriginal) ?? next.find((artefact) => artefact.name === name);
   return report(useFindings.editedFile, {
-    summary: `'${name}' in '${directory}' was edited: ${changedLines(text, original?.text ?? '')}`,
+    summary: `'${name}' in '${directory}' was edited: ${describeChangedLines(text, original?.text ?? '')}`,
     detail: 'Nothing was written.',
     help: `choose another directory, or use --overwrite: a copy is kept as ${name}.old`,
   });
 }
 
 /** For `--check -o DIR`: compares the files in the directory with those that would be written now. */
-function compareBundle(plan: Plan, session: Session): CommandResult {
+function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const { output = '', pcs } = session.options;
-  const committed = loadBundle(output, session);
+  const committed = loadOutputDirectory(output, session);
   if ('exitCode' in committed) return committed;
   const artefacts = emitArtefacts(plan, undefined, pcs);
   if (hasWindowsLineEnds(committed.artefacts, artefacts))
@@ -206,7 +225,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
         }),
       ],
     };
-  const result = compare(committed, { plan, artefacts, build: thisBuild }, session);
+  const result = compareAndRender(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
   // If only an executable bit differs, neither the kp2pcm version nor the configuration is the cause.
@@ -214,7 +233,7 @@ function compareBundle(plan: Plan, session: Session): CommandResult {
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );
   if (committed.artefacts.length === 0 || isOnlyMode) return result;
-  return { ...result, diagnostics: reasonsOfDifference(directory, output, committed.plan, plan) };
+  return { ...result, diagnostics: explainOutdatedDirectory(directory, output, committed.plan, plan) };
 }
 
 /** True if Windows line endings are the only difference between the stored and the new files. */

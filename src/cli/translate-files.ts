@@ -5,8 +5,8 @@ import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
-import { diskFileTree, type GivenFile, namesIn, statusOf } from './disk-file-tree.ts';
-import { companionsNotRead, readCompanionFile, resolveInputs } from './inputs.ts';
+import { diskFileTree, type GivenFile, listDirectory, statIfExists } from './disk-file-tree.ts';
+import { readCompanionFile, reportUnreadYamlFiles, resolveInputs } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
 
@@ -40,20 +40,20 @@ interface GivenInput {
 }
 
 /** Opens the files that the arguments name, or reports why that is not possible. */
-export async function givenInput(request: TranslationRequest): Promise<GivenInput | CommandResult> {
+export async function openInputFiles(request: TranslationRequest): Promise<GivenInput | CommandResult> {
   const { words, options: wishes, onlyName, aliases, earlierPlan, io, readOnce } = request;
   const { cwd } = io;
   const inputs = resolveInputs({ words, cwd, nodes: wishes.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
   const { nodes, root, directories, files } = inputs.value;
-  const shownAs = (path: string) => aliases?.get(path) ?? path;
+  const applyAlias = (path: string) => aliases?.get(path) ?? path;
   const given = new Map<string, GivenFile>();
   for (const [path, absolute] of files) {
     const file =
-      absolute === undefined || statusOf(absolute)?.isFIFO()
+      absolute === undefined || statIfExists(absolute)?.isFIFO()
         ? { content: await readOnce(absolute) }
-        : { path: absolute, remedy: meantInstead(absolute, cwd) };
-    given.set(shownAs(path), file);
+        : { path: absolute, remedy: suggestIntendedPath(absolute, cwd) };
+    given.set(applyAlias(path), file);
   }
   const trees = nodes.flatMap(({ path, absoluteIncludes }) => {
     const file = absoluteIncludes === 'own-tree' ? files.get(path) : undefined;
@@ -64,10 +64,10 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)
       ? file
-      : pathFrom(cwd, files.get(file) ?? resolve(root, file));
+      : toRelativePath(cwd, files.get(file) ?? resolve(root, file));
   return {
     input: {
-      nodes: nodes.map((node) => ({ ...node, path: shownAs(node.path), givenAs: pathOf(node.path) })),
+      nodes: nodes.map((node) => ({ ...node, path: applyAlias(node.path), givenAs: pathOf(node.path) })),
       files: diskFileTree({ root, directories, trees, given }),
       options: { ...options, ...(earlierPlan && { earlierPlan }) },
     },
@@ -81,17 +81,17 @@ export async function givenInput(request: TranslationRequest): Promise<GivenInpu
  * Suggests what the user may have meant by a path that is not a file: the files in that directory, a similar file name,
  * or a command.
  */
-function meantInstead(path: string, cwd: string): string | undefined {
-  const status = statusOf(path);
+function suggestIntendedPath(path: string, cwd: string): string | undefined {
+  const status = statIfExists(path);
   if (status?.isDirectory()) {
-    const files = (namesIn(path) ?? []).filter((name) => name.endsWith('.conf'));
+    const files = (listDirectory(path) ?? []).filter((name) => name.endsWith('.conf'));
     return files.length === 0
       ? 'the directory contains no configuration'
-      : `name the files in it: ${files.map((name) => quoteText(pathFrom(cwd, join(path, name)))).join(' ')}`;
+      : `name the files in it: ${files.map((name) => quoteText(toRelativePath(cwd, join(path, name)))).join(' ')}`;
   }
   if (status) return undefined;
-  const directory = pathFrom(cwd, dirname(path));
-  const names = namesIn(dirname(path));
+  const directory = toRelativePath(cwd, dirname(path));
+  const names = listDirectory(dirname(path));
   if (!names) return `there is no directory ${directory}`;
   const wanted = basename(path).toLowerCase();
   const near =
@@ -103,22 +103,23 @@ function meantInstead(path: string, cwd: string): string | undefined {
 
 /** Reads and translates the files that the arguments name, or reports why that is not possible. */
 export async function translateFiles(request: TranslationRequest): Promise<TranslatedFiles | CommandResult> {
-  const given = await givenInput(request);
+  const given = await openInputFiles(request);
   if ('exitCode' in given) return given;
   const { input, root, configurations } = given;
   const { cwd } = request.io;
   const { companion: wish, bystander } = request.options;
-  const passedOver = wish === undefined ? companionsNotRead(configurations, root, cwd) : [];
+  const passedOver = wish === undefined ? reportUnreadYamlFiles(configurations, root, cwd) : [];
   const read = await readCompanionFile(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;
   const diagnostics = [...translation.diagnostics, ...passedOver];
-  const pathOf = (file: string) => (file === read?.name ? pathFrom(cwd, read.path) : given.pathOf(file));
+  const pathOf = (file: string) =>
+    file === read?.name ? toRelativePath(cwd, read.path) : given.pathOf(file);
   return plan
     ? { input, plan, elections, diagnostics, sources, pathOf }
     : { exitCode: exitCodes.notTranslatable, diagnostics, sources, pathOf };
 }
 
-function pathFrom(cwd: string, path: string): string {
+function toRelativePath(cwd: string, path: string): string {
   return relative(cwd, path).split(sep).join('/');
 }

@@ -24,7 +24,7 @@ import type { Artefact, ArtefactName } from '../translation.ts';
 import { ifReadable } from './if-readable.ts';
 
 /** The result of writing an output directory. Unless the kind is `written`, the directory is unchanged. */
-type BundleResult =
+type WriteResult =
   /** `copies` lists the backup copies of replaced files that may have been edited. */
   | { readonly kind: 'written'; readonly copies: readonly string[] }
   | { readonly kind: 'foreign'; readonly name: string }
@@ -48,18 +48,18 @@ interface WriteOptions {
  * and then renamed into place. If a rename fails, the previous files are restored.
  * Other files are left alone. Edited files are replaced only with `overwrite`, and a copy of each is kept.
  */
-export function writeBundle(
+export function writeOutputDirectory(
   directory: string,
   artefacts: readonly Artefact[],
   { overwrite, given, gitAttributes, rename = renameSync }: WriteOptions = {},
-): BundleResult {
+): WriteResult {
   let created: string | undefined;
   let staging: string | undefined;
   try {
     created = makeDirectory(directory);
-    const foreign = foreignFile(directory, artefacts);
+    const foreign = findForeignFile(directory, artefacts);
     if (foreign !== undefined) return { kind: 'foreign', name: foreign };
-    const edited = editedFiles(directory, artefacts);
+    const edited = findEditedFiles(directory, artefacts);
     const surely = edited.filter(({ checksum }) => checksum !== undefined);
     if (surely.length > 0 && !overwrite) return { kind: 'edited', files: surely };
     staging = mkdtempSync(join(directory, '.kp2pcm-'));
@@ -67,15 +67,15 @@ export function writeBundle(
     const files: NewFile[] = [...artefacts, checksums];
     if (gitAttributes !== undefined && mayWriteGitAttributes(directory))
       files.push({ name: gitAttributesName, text: gitAttributes, executable: false });
-    for (const file of files) stage(staging, file);
-    const copies = new Map(edited.map(({ name }) => [freeName(directory, name), name]));
-    replaceAll(directory, staging, files, copies, rename);
+    for (const file of files) writeStagedFile(staging, file);
+    const copies = new Map(edited.map(({ name }) => [findUnusedBackupName(directory, name), name]));
+    moveStagedFilesIntoPlace(directory, staging, files, copies, rename);
     created = undefined;
     return { kind: 'written', copies: [...copies.keys()] };
   } catch (error) {
     // Keep the staging directory, because it now holds the only copies of the previous files.
     if (error instanceof FormerFilesLeft) staging = undefined;
-    return { kind: 'failed', reason: reasonOf(error) };
+    return { kind: 'failed', reason: describeSystemError(error) };
   } finally {
     if (staging !== undefined) rmSync(staging, { recursive: true, force: true });
     if (created !== undefined) removeEmptyDirectories(directory, created);
@@ -84,8 +84,10 @@ export function writeBundle(
 
 function mayWriteGitAttributes(directory: string): boolean {
   const path = join(directory, gitAttributesName);
-  const entry = entryAt(path);
-  return entry === undefined || (entry.isFile() && isOwnGitAttributes(ifReadable(() => textOf(path)) ?? ''));
+  const entry = lstatIfExists(path);
+  return (
+    entry === undefined || (entry.isFile() && isOwnGitAttributes(ifReadable(() => readTextFile(path)) ?? ''))
+  );
 }
 
 /**
@@ -103,10 +105,10 @@ function makeDirectory(directory: string): string | undefined {
  * Returns the first generated file name that is already taken by something that kp2pcm did not write. Names such as
  * backup.sh are common, so a file counts as kp2pcm's only if the directory has kp2pcm's plan.json.
  */
-function foreignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
+function findForeignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
   const own = hasOwnPlan(directory);
   return artefacts.find(({ name }) => {
-    const stats = entryAt(join(directory, name));
+    const stats = lstatIfExists(join(directory, name));
     return stats !== undefined && !(own && (stats.isFile() || stats.isSymbolicLink()));
   })?.name;
 }
@@ -120,16 +122,17 @@ export function hasOwnPlan(directory: string): boolean {
 }
 
 /** Returns the status of a directory entry without following links, so that a dangling link counts as existing. */
-const entryAt = (path: string) => lstatSync(path, { throwIfNoEntry: false });
+const lstatIfExists = (path: string) => lstatSync(path, { throwIfNoEntry: false });
 
 /** Returns an unused name for a backup copy, such as `migrate.sh.old` or `migrate.sh.old2`. */
-function freeName(directory: string, name: string): string {
+function findUnusedBackupName(directory: string, name: string): string {
   let candidate = `${name}.old`;
-  for (let number = 2; entryAt(join(directory, candidate)); number++) candidate = `${name}.old${number}`;
+  for (let number = 2; lstatIfExists(join(directory, candidate)); number++)
+    candidate = `${name}.old${number}`;
   return candidate;
 }
 
-function stage(staging: string, { name, text, executable }: NewFile): void {
+function writeStagedFile(staging: string, { name, text, executable }: NewFile): void {
   const descriptor = openSync(join(staging, name), 'wx');
   try {
     writeFileSync(descriptor, text);
@@ -147,7 +150,7 @@ class FormerFilesLeft extends Error {}
  * Moves the staged files into place, and restores the previous files if that fails.
  * @param copies maps the name of each backup copy to the name of the file that it preserves
  */
-function replaceAll(
+function moveStagedFilesIntoPlace(
   directory: string,
   staging: string,
   files: readonly NewFile[],
@@ -158,10 +161,10 @@ function replaceAll(
   try {
     for (const [copy, name] of copies) {
       former.set(copy, false);
-      keepFormer(join(directory, name), join(directory, copy));
+      preserveExistingFile(join(directory, name), join(directory, copy));
     }
     for (const { name } of files) {
-      former.set(name, keepFormer(join(directory, name), join(staging, `former-${name}`)));
+      former.set(name, preserveExistingFile(join(directory, name), join(staging, `former-${name}`)));
       rename(join(staging, name), join(directory, name));
     }
   } catch (error) {
@@ -171,7 +174,7 @@ function replaceAll(
         else rmSync(join(directory, name), { force: true });
       }
     } catch (second) {
-      const reasons = `${reasonOf(error)}; the previous files could not be restored either (${reasonOf(second)})`;
+      const reasons = `${describeSystemError(error)}; the previous files could not be restored either (${describeSystemError(second)})`;
       throw new FormerFilesLeft(`${reasons} and are in ${staging}`);
     }
     throw error;
@@ -179,7 +182,7 @@ function replaceAll(
 }
 
 /** Returns the text of a system error without its code, system call and path, such as `permission denied`. */
-function reasonOf(error: unknown): string {
+function describeSystemError(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
   return /^[A-Z]+: ([^,]+), /.exec(message)?.[1] ?? message;
 }
@@ -188,8 +191,8 @@ function reasonOf(error: unknown): string {
  * Gives an existing file a second name, so that it can be replaced atomically and restored later. Returns false if the
  * file does not exist.
  */
-function keepFormer(target: string, keep: string): boolean {
-  if (!entryAt(target)) return false;
+function preserveExistingFile(target: string, keep: string): boolean {
+  if (!lstatIfExists(target)) return false;
   try {
     linkSync(target, keep);
   } catch {
@@ -217,28 +220,28 @@ export interface EditedFile {
 }
 
 /** Returns the recorded checksum of each generated file. The map is empty for a directory of kp2pcm 0.1.0. */
-function checksumsIn(directory: string): Map<string, string> {
-  const written = ifReadable(() => textOf(join(directory, checksumsName))) ?? '';
+function readChecksums(directory: string): Map<string, string> {
+  const written = ifReadable(() => readTextFile(join(directory, checksumsName))) ?? '';
   const lines = written.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
   return new Map([...lines].map(([, checksum = '', name = '']) => [name, checksum]));
 }
 
 /** Returns the names of the generated files that are missing or no longer match their checksums. */
-export function alteredFiles(directory: string): string[] {
+export function findAlteredFiles(directory: string): string[] {
   const isAsWritten = ([name, checksum]: [string, string]) =>
-    ifReadable(() => checksumOf(textOf(join(directory, name)))) === checksum;
-  return [...checksumsIn(directory)].filter((entry) => !isAsWritten(entry)).map(([name]) => name);
+    ifReadable(() => checksumOf(readTextFile(join(directory, name)))) === checksum;
+  return [...readChecksums(directory)].filter((entry) => !isAsWritten(entry)).map(([name]) => name);
 }
 
 /**
  * Returns the files whose content would be lost by overwriting, because they match neither their recorded checksum nor
  * the new text.
  */
-function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedFile[] {
-  const checksums = checksumsIn(directory);
+function findEditedFiles(directory: string, artefacts: readonly Artefact[]): EditedFile[] {
+  const checksums = readChecksums(directory);
   return artefacts.flatMap(({ name, text: next }): EditedFile[] => {
-    if (!entryAt(join(directory, name))) return [];
-    const text = textOf(join(directory, name));
+    if (!lstatIfExists(join(directory, name))) return [];
+    const text = readTextFile(join(directory, name));
     const checksum = checksums.get(name);
     if (text === next || checksumOf(text) === checksum) return [];
     if (checksum === undefined) return mayBeEditedWithoutChecksum(name) ? [{ name, text }] : [];
@@ -247,12 +250,12 @@ function editedFiles(directory: string, artefacts: readonly Artefact[]): EditedF
 }
 
 /** Reads a text file and converts Windows line endings, which Git may have introduced. */
-function textOf(path: string): string {
+function readTextFile(path: string): string {
   return readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 }
 
 /** Lists the numbers of the lines that were added to or changed in a file, each with the variable that it sets. */
-export function changedLines(edited: string, original: string): string {
+export function describeChangedLines(edited: string, original: string): string {
   const known = new Set(original.split('\n'));
   const changed = edited.split('\n').flatMap((line, index) => {
     if (known.has(line)) return [];

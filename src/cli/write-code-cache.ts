@@ -7,7 +7,7 @@ import { codeCacheName, loadProgram } from './load-program.ts';
 const { script, program } = loadProgram(__dirname);
 const nullSink = { write: () => undefined, isTTY: false };
 
-async function warmUp(files: readonly string[]): Promise<void> {
+async function writeCodeCache(files: readonly string[]): Promise<void> {
   for (const file of files) {
     const io = { stdout: nullSink, stderr: nullSink, stdin: process.stdin, cwd: process.cwd(), env: {} };
     await program.runCli([file], io);
@@ -15,4 +15,4 @@ async function warmUp(files: readonly string[]): Promise<void> {
   writeFileSync(join(__dirname, codeCacheName), script.createCachedData());
 }
 
-void warmUp(process.argv.slice(2));
+void writeCodeCache(process.argv.slice(2));

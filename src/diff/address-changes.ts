@@ -8,8 +8,8 @@ import { usualNode } from '../verify/placement-model.ts';
  * Returns the earlier plan with its groups renamed to their names in the later plan. Like migrate.sh, this matches
  * groups by their VIPs, because instances can be renamed or can swap names.
  */
-export function withLaterNames(before: Plan, after: Plan): Plan {
-  const names = groupNames(before, after);
+export function applyLaterGroupNames(before: Plan, after: Plan): Plan {
+  const names = matchGroupNames(before, after);
   if ([...names].every(([old, fresh]) => old === fresh)) return before;
   const naming = ['id', 'group', 'resource'];
   return JSON.parse(JSON.stringify(before), (field, value) =>
@@ -18,9 +18,9 @@ export function withLaterNames(before: Plan, after: Plan): Plan {
 }
 
 /** Maps the name of each group in the earlier plan to its name in the later plan. */
-export function groupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
+export function matchGroupNames(before: Plan, after: Plan): ReadonlyMap<string, string> {
   const later = new Set(after.instances.map(({ group }) => group));
-  const holders = byAddress(membersOf(after));
+  const holders = groupByAddress(listVips(after));
   const pairs = before.instances.flatMap(({ group: old, addresses }) => {
     const common = new Map(later.has(old) ? [[old, 0]] : []);
     for (const { instance } of addresses.flatMap(({ address }) => holders.get(address) ?? []))
@@ -53,48 +53,48 @@ interface Member {
  * Describes what happens to each VIP when migrate.sh applies the change to a healthy cluster, in the same words as
  * migrate.sh. Each VIP that changes gets a line, and one last line lists the others.
  */
-export function addressChanges(earlier: Plan, after: Plan): string[] {
-  const before = withLaterNames(earlier, after);
-  const [old, fresh] = [membersOf(before), membersOf(after)];
-  const formerOnes = formersOf(fresh, old);
+export function describeVipChanges(earlier: Plan, after: Plan): string[] {
+  const before = applyLaterGroupNames(earlier, after);
+  const [old, fresh] = [listVips(before), listVips(after)];
+  const formerOnes = matchEarlierVips(fresh, old);
   const kept = new Set([...formerOnes.values()].map(({ address }) => address));
   const nodes = new Map(
     after.instances.map((instance) => {
       const formers = instance.addresses.flatMap((address) => formerOnes.get(address) ?? []);
-      return [instance, usualNode(after, instance, ownerOf(instance, formers))];
+      return [instance, usualNode(after, instance, findMajorityHolder(instance, formers))];
     }),
   );
   const staying: string[] = [];
   const changed = fresh.flatMap((member) => {
     const [former, node] = [formerOnes.get(member.address), nodes.get(member.instance)];
-    if (!former) return `${nameOf(member)} is added${node === undefined ? '' : ` on ${node}`}`;
-    const change = changeOf(former, member, node);
-    if (change === undefined) staying.push(nameOf(member));
+    if (!former) return `${formatVipName(member)} is added${node === undefined ? '' : ` on ${node}`}`;
+    const change = describeVipChange(former, member, node);
+    if (change === undefined) staying.push(formatVipName(member));
     return change ?? [];
   });
   const removed = old
     .filter(({ address }) => !kept.has(address))
     .map((member) => {
       const node = usualNode(before, member.instance);
-      return `${nameOf(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
+      return `${formatVipName(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
     });
   const stay = staying.length === 0 ? [] : [`stay where they are, without downtime: ${staying.join(' ')}`];
   return [...changed, ...removed, ...stay].map(visibleLine);
 }
 
-function membersOf(plan: Plan): Member[] {
+function listVips(plan: Plan): Member[] {
   return plan.instances.flatMap((instance) =>
     instance.addresses.map((address) => ({ plan, instance, address })),
   );
 }
 
-const byAddress = (members: readonly Member[]) => groupedBy(members, ({ address }) => address.address);
+const groupByAddress = (members: readonly Member[]) => groupedBy(members, ({ address }) => address.address);
 
 /**
  * Returns the name of a VIP as migrate.sh prints it. A VIP that is unique only per interface gets `%interface`
  * appended.
  */
-function nameOf({ address: { address, interfaces, byInterface } }: Member): string {
+function formatVipName({ address: { address, interfaces, byInterface } }: Member): string {
   return byInterface ? `${address}%${Object.values(interfaces)[0]}` : address;
 }
 
@@ -102,22 +102,24 @@ function nameOf({ address: { address, interfaces, byInterface } }: Member): stri
  * Matches each VIP of the new plan with the same VIP in the earlier plan. If a VIP is on several interfaces, the
  * interface must match too.
  */
-function formersOf(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
-  const [news, olds] = [byAddress(fresh), byAddress(old)];
-  const links = ({ address: { interfaces } }: Member) => Object.values(interfaces).join(' ');
+function matchEarlierVips(fresh: readonly Member[], old: readonly Member[]): Map<PlanAddress, Member> {
+  const [news, olds] = [groupByAddress(fresh), groupByAddress(old)];
+  const joinInterfaces = ({ address: { interfaces } }: Member) => Object.values(interfaces).join(' ');
   return new Map(
     fresh.flatMap((member) => {
       const text = member.address.address;
       const [only, ...others] = olds.get(text) ?? [];
       const isOnly = others.length === 0 && news.get(text)?.length === 1;
-      const former = isOnly ? only : olds.get(text)?.find((earlier) => links(earlier) === links(member));
+      const former = isOnly
+        ? only
+        : olds.get(text)?.find((earlier) => joinInterfaces(earlier) === joinInterfaces(member));
       return former ? [[member.address, former] as const] : [];
     }),
   );
 }
 
 /** Returns the node that currently holds most of a group's VIPs. migrate.sh starts the group on that node. */
-function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
+function findMajorityHolder({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
   // In a tie, prefer the node on which the group of the same name ran.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
@@ -127,8 +129,8 @@ function ownerOf({ group }: PlanInstance, formers: readonly Member[]): string | 
 }
 
 /** Describes what happens to a VIP that is in both plans. Returns undefined if nothing changes. */
-function changeOf(former: Member, now: Member, later: string | undefined): string | undefined {
-  const name = nameOf(now);
+function describeVipChange(former: Member, now: Member, later: string | undefined): string | undefined {
+  const name = formatVipName(now);
   const node = usualNode(former.plan, former.instance);
   const { group } = now.instance;
   const regrouped =
@@ -145,14 +147,15 @@ function changeOf(former: Member, now: Member, later: string | undefined): strin
   }
   const on = node === undefined ? '' : ` on ${node}`;
   const more = regrouped && `; ${regrouped}`;
-  const place = placeOn(now, node);
-  if (placeOn(former, node) !== place) return `${name}${on} becomes ${place}, with a short downtime${more}`;
-  const why = restartOf(former, now, node);
+  const place = formatInterfaceAndPrefix(now, node);
+  if (formatInterfaceAndPrefix(former, node) !== place)
+    return `${name}${on} becomes ${place}, with a short downtime${more}`;
+  const why = explainRestart(former, now, node);
   if (why !== undefined) return `${name} restarts${on}, with a short downtime: ${why}${more}`;
   return (more && `${name} stays${on}, without downtime${more}`) || undefined;
 }
 
-function placeOn({ address: { interfaces, prefixLength } }: Member, node = ''): string {
+function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: Member, node = ''): string {
   return `${interfaces[node] ?? Object.values(interfaces)[0]}/${prefixLength}`;
 }
 
@@ -160,7 +163,7 @@ function placeOn({ address: { interfaces, prefixLength } }: Member, node = ''): 
  * Explains why Pacemaker restarts a VIP: the parameters of its resource have changed, or those of an earlier member of
  * its group. Other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end of the group.
  */
-function restartOf(former: Member, now: Member, node: string | undefined): string | undefined {
+function explainRestart(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;
   // A VIP that moves between its own resource and a shared one is handed over without a restart.
   if (former.address.resource !== resource) return undefined;
@@ -172,7 +175,7 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
     .slice(0, members.indexOf(resource) + 1)
     .filter((id) => !others.has(id))
     .map((id) => {
-      const [old, fresh] = [former, now].map(({ plan }) => parametersOn(plan, id, node));
+      const [old, fresh] = [former, now].map(({ plan }) => getParametersOnNode(plan, id, node));
       // A shared resource does not restart. It only adds and removes the VIPs that changed.
       if (!old || !fresh || [listAgent, migratingAgent].includes(fresh['agent'] ?? '')) return undefined;
       const changed = Object.keys({ ...old, ...fresh }).filter((name) => old[name] !== fresh[name]);
@@ -181,7 +184,7 @@ function restartOf(former: Member, now: Member, node: string | undefined): strin
     .find((why) => why !== undefined);
 }
 
-function parametersOn(plan: Plan, id: string, node?: string): Primitive['attributes'] | undefined {
+function getParametersOnNode(plan: Plan, id: string, node?: string): Primitive['attributes'] | undefined {
   const resource = contentsOf(plan).primitive(id);
   const own = resource?.attributesOnNodes?.find((onNode) => onNode.node === node)?.attributes;
   return resource && { agent: resource.agent, ...resource.attributes, ...own };

@@ -1,11 +1,11 @@
 import type { Plan } from '../plan/plan.ts';
-import { addressChanges } from './address-changes.ts';
-import { changedCommands, comparePlans, diffArtefacts } from './compare-plans.ts';
+import { describeVipChanges } from './address-changes.ts';
+import { comparePlans, diffArtefacts, listChangedCommands } from './compare-plans.ts';
 import { describeFaultChanges } from './fault-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { adoptLaterWording, describeRewordedSteps } from './rewording.ts';
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
-import { lossesOf, summaryOf } from './summary.ts';
+import { describeNewInexactDirectives, summarizeChanges } from './summary.ts';
 
 /** One side of a comparison: its generated files and, if available, its plan. */
 export interface Compared extends WrittenFiles {
@@ -18,7 +18,7 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   const mayBeReworded = !isSameBuild(before.build, after.build);
   const earlier =
     before.plan && after.plan && mayBeReworded ? adoptLaterWording(before.plan, after.plan) : before.plan;
-  const meaning = earlier && after.plan && compareMeaning(earlier, after.plan);
+  const meaning = earlier && after.plan && describePlanChanges(earlier, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const code = [
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, meaning?.changes ?? []) : []),
@@ -40,14 +40,14 @@ export function identifyCluster({ cluster, nodes }: Plan): ComparedCluster {
   return { name: cluster.name, nodes: nodes.map(({ name }) => name) };
 }
 
-function compareMeaning(before: Plan, after: Plan) {
+function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
-  const losses = lossesOf(before, after);
+  const losses = describeNewInexactDirectives(before, after);
   const faults = describeFaultChanges(before, after);
   return {
-    summary: summaryOf(before, after, changes),
-    moves: addressChanges(before, after),
-    commands: changedCommands(before, after),
+    summary: summarizeChanges(before, after, changes),
+    moves: describeVipChanges(before, after),
+    commands: listChangedCommands(before, after),
     changes,
     ...(losses.length > 0 && { losses }),
     ...(faults.length > 0 && { faults }),

@@ -3,7 +3,7 @@ import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 
 /** The parts of a plan that can change. */
-export type PlanArea = keyof ReturnType<typeof itemsOf>;
+export type PlanArea = keyof ReturnType<typeof flattenPlan>;
 
 export interface FieldChange {
   readonly field: string;
@@ -35,16 +35,16 @@ interface Item {
  * Lists the differences between two plans that affect the cluster. Source positions, reasons and comments are ignored.
  */
 export function comparePlans(before: Plan, after: Plan): PlanChange[] {
-  const oldItems = itemsOf(before);
-  const newItems = itemsOf(after);
+  const oldItems = flattenPlan(before);
+  const newItems = flattenPlan(after);
   return (Object.keys(oldItems) as PlanArea[]).flatMap((area) =>
     compareItems(area, oldItems[area], newItems[area]),
   );
 }
 
 function compareItems(area: PlanArea, before: readonly Item[], after: readonly Item[]): PlanChange[] {
-  const byKey = (items: readonly Item[]) => new Map(items.map((entry) => [entry.key, entry]));
-  const [old, fresh] = [byKey(before), byKey(after)];
+  const indexByKey = (items: readonly Item[]) => new Map(items.map((entry) => [entry.key, entry]));
+  const [old, fresh] = [indexByKey(before), indexByKey(after)];
   return [...new Map([...old, ...fresh])].flatMap(([key, { name }]): PlanChange[] => {
     const fields = compareFields(old.get(key)?.fields ?? {}, fresh.get(key)?.fields ?? {});
     const kind = !old.has(key) ? 'added' : fresh.has(key) ? 'changed' : 'removed';
@@ -61,46 +61,46 @@ function compareFields(before: Item['fields'], after: Item['fields']): FieldChan
 }
 
 /** Flattens all elements of a plan, grouped by area in output order. */
-function itemsOf(plan: Plan) {
+function flattenPlan(plan: Plan) {
   const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
   return {
     node: plan.nodes.map(({ name: node, addresses, variable = '' }) =>
-      item(node, present({ addresses: addresses.join(' '), variable })),
+      createItem(node, dropEmptyValues({ addresses: addresses.join(' '), variable })),
     ),
-    cluster: [item('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing })],
-    property: plan.properties.map(({ name: property, value }) => item(property, { value })),
-    resource: plan.resources.map((resource) => item(resource.id, resourceFields(resource))),
-    constraint: unique([
-      ...plan.constraints.map(constraintItem),
+    cluster: [createItem('settings', { name, ...times, 'quorum policy': quorumPolicy, fencing })],
+    property: plan.properties.map(({ name: property, value }) => createItem(property, { value })),
+    resource: plan.resources.map((resource) => createItem(resource.id, flattenResource(resource))),
+    constraint: makeKeysUnique([
+      ...plan.constraints.map(flattenConstraint),
       ...plan.colocations.map(({ resource, with: other, score }) =>
-        item(`${resource} with ${other}`, { score: `${score}` }),
+        createItem(`${resource} with ${other}`, { score: `${score}` }),
       ),
       ...(plan.followed ?? []).map(({ group, resource }) =>
-        item(`${group} where ${resource} is promoted`, {}),
+        createItem(`${group} where ${resource} is promoted`, {}),
       ),
       ...plan.orders.map(({ first, second, action, secondAction, strength, symmetrical }) => {
         const then = secondAction === undefined ? second : `${secondAction} ${second}`;
-        return item(`${action} ${first} then ${then}`, { strength, symmetrical: `${symmetrical}` });
+        return createItem(`${action} ${first} then ${then}`, { strength, symmetrical: `${symmetrical}` });
       }),
     ]),
     'fencing level': plan.fencingLevels.map(({ id, node, level, devices }) =>
-      item(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
+      createItem(`${node}, level ${level}`, { devices: devices.join(' ') }, id),
     ),
     alert: plan.alerts.map(({ id, path, options, recipients }) => {
       const fields = { path, recipients: recipients.map(({ value }) => value).join(' ') };
-      return item(id, present({ ...fields, ...prefixed('option ', options) }));
+      return createItem(id, dropEmptyValues({ ...fields, ...prefixKeys('option ', options) }));
     }),
     file: plan.files.map(({ path, mode, content, node }) =>
-      item(node === undefined ? path : `${path} on ${node}`, { mode, content }),
+      createItem(node === undefined ? path : `${path} on ${node}`, { mode, content }),
     ),
-    'manual step': unique(
-      plan.manualSteps.map(({ title, instruction, when }) => item(title, { when, instruction })),
+    'manual step': makeKeysUnique(
+      plan.manualSteps.map(({ title, instruction, when }) => createItem(title, { when, instruction })),
     ),
   };
 }
 
-function item(name: string, fields: Item['fields'], key = name): Item {
+function createItem(name: string, fields: Item['fields'], key = name): Item {
   return { key, name, fields };
 }
 
@@ -108,7 +108,7 @@ function item(name: string, fields: Item['fields'], key = name): Item {
  * Appends a number to repeated keys, so that two items with the same key, such as two rules on one attribute, do not
  * hide each other.
  */
-function unique(items: readonly Item[]): Item[] {
+function makeKeysUnique(items: readonly Item[]): Item[] {
   const seen = new Map<string, number>();
   return items.map((changed) => {
     const count = (seen.get(changed.key) ?? 0) + 1;
@@ -117,15 +117,15 @@ function unique(items: readonly Item[]): Item[] {
   });
 }
 
-function resourceFields(resource: Resource): Item['fields'] {
+function flattenResource(resource: Resource): Item['fields'] {
   const { kind } = resource;
-  const meta = prefixed('meta ', resource.meta);
+  const meta = prefixKeys('meta ', resource.meta);
   if (kind === 'group') return { kind, members: resource.members.join(' '), ...meta };
   if (kind === 'clone') return { kind, of: resource.of, ...meta };
   const onNodes = (resource.attributesOnNodes ?? []).flatMap(({ node, attributes }) =>
     Object.entries(attributes).map(([name, value]) => [`${name} on ${node}`, value]),
   );
-  const operations = resource.operations.map(({ name, options }) => prefixed(`op ${name} `, options));
+  const operations = resource.operations.map(({ name, options }) => prefixKeys(`op ${name} `, options));
   const { agent, attributes } = resource;
   return Object.assign({ agent, ...attributes }, Object.fromEntries(onNodes), ...operations, meta);
 }
@@ -134,27 +134,27 @@ function resourceFields(resource: Resource): Item['fields'] {
  * Flattens a location constraint. Its key consists of the resource and the node, because the ID that pcs generates
  * changes with the score.
  */
-function constraintItem(constraint: Constraint): Item {
+function flattenConstraint(constraint: Constraint): Item {
   const { kind, resource, node } = constraint;
-  if (kind === 'avoids') return item(`${resource} avoids ${node}`, {});
+  if (kind === 'avoids') return createItem(`${resource} avoids ${node}`, {});
   const score = kind === 'score-attribute' ? `the value of ${constraint.attribute}` : `${constraint.score}`;
-  if (kind === 'prefers') return item(`${resource} prefers ${node}`, { score });
+  if (kind === 'prefers') return createItem(`${resource} prefers ${node}`, { score });
   const there = node === undefined ? '' : ` on ${node}`;
   if (kind === 'unreported')
-    return item(`${resource} while a check has not reported${there}`, {
+    return createItem(`${resource} while a check has not reported${there}`, {
       score,
       checks: constraint.attributes.join(', '),
     });
   const name = `${resource} scored by ${constraint.attribute}${there}`;
-  if (kind === 'score-attribute') return item(name, { score });
-  return item(name, { score, when: `${constraint.operation} ${constraint.value}` });
+  if (kind === 'score-attribute') return createItem(name, { score });
+  return createItem(name, { score, when: `${constraint.operation} ${constraint.value}` });
 }
 
-function prefixed(prefix: string, record: Readonly<Record<string, string>>): Record<string, string> {
+function prefixKeys(prefix: string, record: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [prefix + name, value]));
 }
 
-function present(record: Readonly<Record<string, string>>): Record<string, string> {
+function dropEmptyValues(record: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== ''));
 }
 
@@ -165,7 +165,7 @@ function present(record: Readonly<Record<string, string>>): Record<string, strin
 const comparedCommands = 2000;
 
 /** Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `. */
-export function changedCommands(before: Plan, after: Plan): string[] {
+export function listChangedCommands(before: Plan, after: Plan): string[] {
   const [old, fresh] = [before, after].map(({ commands }) =>
     commands.map(({ argv }) => visibleLine(argv.map(quoteText).join(' '))),
   ) as [string[], string[]];
@@ -211,17 +211,17 @@ export function diffArtefacts(
   const names = new Set([...after, ...before].map(({ name }) => name));
   return [...names].flatMap((name) => {
     const [old, fresh] = [before, after].map((some) => some.find((artefact) => artefact.name === name));
-    return diffOne(name, old, fresh) ?? [];
+    return diffFile(name, old, fresh) ?? [];
   });
 }
 
-function diffOne(
+function diffFile(
   name: string,
   before: ComparedArtefact | undefined,
   after: ComparedArtefact | undefined,
 ): ArtefactDiff | undefined {
   const [old, fresh] = [before?.text ?? '', after?.text ?? ''];
-  const mode = modeChange(before, after);
+  const mode = describeModeChange(before, after);
   const kind = !before ? 'added' : !after ? 'removed' : 'changed';
   if (kind === 'changed' && old === fresh)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
@@ -250,26 +250,29 @@ function diffOne(
 type LineChanges = Pick<ArtefactDiff, 'patch' | 'addedLines' | 'removedLines'>;
 
 function compareLines(header: string, old: string, fresh: string): LineChanges {
-  const hunks = hunksOf(old, fresh);
+  const hunks = computeHunks(old, fresh);
   if (hunks === undefined) {
-    const [removedLines, addedLines] = [lineCount(old), lineCount(fresh)];
+    const [removedLines, addedLines] = [countLines(old), countLines(fresh)];
     const sizes = `${removedLines} lines before, ${addedLines} after`;
     const patch = `${header}@@ more than ${comparedLines} lines differ: ${sizes} @@\n`;
     return { patch, addedLines, removedLines };
   }
-  const linesWith = (sign: string) => hunks.split('\n').filter((line) => line.startsWith(sign)).length;
-  return { patch: header + hunks, addedLines: linesWith('+'), removedLines: linesWith('-') };
+  const countLinesWith = (sign: string) => hunks.split('\n').filter((line) => line.startsWith(sign)).length;
+  return { patch: header + hunks, addedLines: countLinesWith('+'), removedLines: countLinesWith('-') };
 }
 
 /** Describes a change of the executable bit in Git's format, or returns an empty string if there is none. */
-function modeChange(before: ComparedArtefact | undefined, after: ComparedArtefact | undefined): string {
+function describeModeChange(
+  before: ComparedArtefact | undefined,
+  after: ComparedArtefact | undefined,
+): string {
   const [old, fresh] = [before?.executable, after?.executable];
   if (old === undefined || fresh === undefined || old === fresh) return '';
   return fresh ? 'old mode 100644\nnew mode 100755\n' : 'old mode 100755\nnew mode 100644\n';
 }
 
-function hunksOf(before: string, after: string): string | undefined {
-  if (before === '' || after === '') return wholeFile(before, after);
+function computeHunks(before: string, after: string): string | undefined {
+  if (before === '' || after === '') return diffWholeFile(before, after);
   const options = { context: contextLines, headerOptions: FILE_HEADERS_ONLY, maxEditLength: comparedLines };
   const patch = createTwoFilesPatch('a', 'b', before, after, undefined, undefined, options);
   // Drop jsdiff's file headers. The caller writes its own, because jsdiff does not support /dev/null.
@@ -277,7 +280,7 @@ function hunksOf(before: string, after: string): string | undefined {
 }
 
 /** Returns the diff of an added or removed file, which needs no line-by-line comparison. */
-function wholeFile(before: string, after: string): string {
+function diffWholeFile(before: string, after: string): string {
   const [sign, text] = before === '' ? ['+', after] : ['-', before];
   const lines = text.split('\n');
   const complete = lines.at(-1) === '';
@@ -287,6 +290,6 @@ function wholeFile(before: string, after: string): string {
   return `@@ ${range} @@\n${body}${complete ? '' : '\\ No newline at end of file\n'}`;
 }
 
-function lineCount(text: string): number {
+function countLines(text: string): number {
   return text.split('\n').length - (text.endsWith('\n') || text === '' ? 1 : 0);
 }

@@ -2,7 +2,7 @@ import type { Colours } from '../diagnostics/render-human.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { commentCharacters, linesThatFit, quoteForComment } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
-import { describeCluster, type RenderWishes, renderMarkdownBody, renderText } from './render.ts';
+import { describeCluster, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
 
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
@@ -11,7 +11,7 @@ const tableCharacters = 20_000;
 const leastSectionCharacters = 1000;
 
 /** Renders the comparison of two trees for a terminal or a log. */
-export function renderTreesAsText(trees: TreeComparison, wishes: RenderWishes, colours: Colours): string {
+export function renderTreesAsText(trees: TreeComparison, wishes: RenderOptions, colours: Colours): string {
   const sections = trees.clusters.map(
     (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, wishes, colours)}`,
   );
@@ -19,7 +19,7 @@ export function renderTreesAsText(trees: TreeComparison, wishes: RenderWishes, c
 }
 
 /** Renders the comparison of two trees as one comment: a summary, a table, and a section for each changed cluster. */
-export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderWishes): string {
+export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderOptions): string {
   const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeTrees(trees)}\n`;
   const parts = [head, ...(trees.clusters.length > 1 ? [renderTable(trees.clusters)] : [])];
   let room = commentCharacters - parts.join('\n').length;

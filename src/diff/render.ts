@@ -33,15 +33,15 @@ export interface Comparison {
   readonly code?: readonly string[];
 }
 
-export interface RenderWishes {
+export interface RenderOptions {
   /** If true, the changed lines of the generated files are shown too. */
   readonly texts?: boolean | undefined;
 }
 
 /** Returns the sentences that summarise a comparison. If the cluster stays the same, they say which files differ. */
-function sentencesOf(
+function listSummarySentences(
   { summary, changes, artefacts, edited = [], losses = [], faults = [], code = [], notices = [] }: Comparison,
-  { texts }: RenderWishes,
+  { texts }: RenderOptions,
 ): readonly string[] {
   const warnings = [
     ...(edited.length > 0 ? [`These files are missing or were edited: ${edited.join(', ')}.`] : []),
@@ -51,7 +51,7 @@ function sentencesOf(
   if (summary.length > 0 || (changes && changes.length > 0)) return [...code, ...summary, ...warnings];
   if (artefacts.length === 0)
     return [notices.length > 0 ? 'The files stay the same.' : 'No difference.', ...warnings];
-  const sizes = artefacts.map((diff) => `${diff.name} (${sizeOf(diff)})`).join(', ');
+  const sizes = artefacts.map((diff) => `${diff.name} (${formatDiffSize(diff)})`).join(', ');
   return [
     ...code,
     ...warnings,
@@ -65,30 +65,30 @@ function sentencesOf(
 }
 
 /** Returns the lines about the VIPs, or none if the plan has not changed. */
-function addressLines({ changes = [], moves = [] }: Comparison): readonly string[] {
+function listVipLines({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
 }
 
 const aboutAddresses = 'Effect on the VIPs:';
 
-function sizeOf({ addedLines, removedLines }: ArtefactDiff): string {
+function formatDiffSize({ addedLines, removedLines }: ArtefactDiff): string {
   return addedLines + removedLines === 0 ? 'file mode' : `+${addedLines} −${removedLines}`;
 }
 
 /** Renders a comparison for a terminal or a log. */
 export function renderText(
   comparison: Comparison,
-  wishes: RenderWishes = {},
+  wishes: RenderOptions = {},
   colours: Colours = noColours,
 ): string {
   const { commands, artefacts, notices = [] } = comparison;
-  const painted = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
+  const paintLines = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
   const patches = (wishes.texts ? artefacts : []).map(({ patch }) =>
-    painted(visibleText(patch).replace(/\n$/, '').split('\n')),
+    paintLines(visibleText(patch).replace(/\n$/, '').split('\n')),
   );
-  const addresses = addressLines(comparison).map((line) => `  ${line}`);
+  const addresses = listVipLines(comparison).map((line) => `  ${line}`);
   const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
-  return [notices, head, sentencesOf(comparison, wishes), painted(commands), ...patches]
+  return [notices, head, listSummarySentences(comparison, wishes), paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
@@ -116,9 +116,9 @@ export function describeCluster({ name, nodes }: ComparedCluster): string {
 }
 
 /** Renders a comparison as a comment for a pull request. */
-export function renderMarkdown(comparison: Comparison, wishes: RenderWishes = {}): string {
+export function renderMarkdown(comparison: Comparison, wishes: RenderOptions = {}): string {
   const { cluster } = comparison;
-  const name = cluster && quoteForComment(shortened(visibleLine(describeCluster(cluster))));
+  const name = cluster && quoteForComment(truncateSentence(visibleLine(describeCluster(cluster))));
   const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
   return heading + renderMarkdownBody(comparison, wishes, commentCharacters - heading.length);
 }
@@ -127,7 +127,11 @@ export function renderMarkdown(comparison: Comparison, wishes: RenderWishes = {}
  * Renders the summary, followed by collapsed lists of the commands and files, within a limit on the number of
  * characters.
  */
-export function renderMarkdownBody(comparison: Comparison, wishes: RenderWishes, characters: number): string {
+export function renderMarkdownBody(
+  comparison: Comparison,
+  wishes: RenderOptions,
+  characters: number,
+): string {
   const { commands, artefacts } = comparison;
   const items = renderListItems(comparison, wishes, characters - reservedCharacters);
   const listed = linesThatFit(
@@ -135,12 +139,15 @@ export function renderMarkdownBody(comparison: Comparison, wishes: RenderWishes,
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
   );
   const more = listed.length < commands.length ? [`and ${commands.length - listed.length} more`] : [];
-  const list = fold(`${commands.length} changed commands`, `${[...listed, ...more].join('\n')}\n`);
+  const list = renderCollapsedBlock(
+    `${commands.length} changed commands`,
+    `${[...listed, ...more].join('\n')}\n`,
+  );
   const parts = [items, ...(commands.length > 0 ? [list] : [])];
   let room = characters - parts.join('').length;
   for (const diff of wishes.texts ? artefacts : []) {
-    const title = `<code>${diff.name}</code> ${sizeOf(diff)}`;
-    const whole = fold(title, diff.patch);
+    const title = `<code>${diff.name}</code> ${formatDiffSize(diff)}`;
+    const whole = renderCollapsedBlock(title, diff.patch);
     const part =
       whole.length <= room ? whole : `${title}: too long for a comment; see \`kp2pcm diff --texts\`.\n`;
     parts.push(part);
@@ -149,8 +156,8 @@ export function renderMarkdownBody(comparison: Comparison, wishes: RenderWishes,
   return parts.join('\n');
 }
 
-function renderListItems(comparison: Comparison, wishes: RenderWishes, characters: number): string {
-  const toItem = (sentence: string): string => `- ${quoteForComment(shortened(sentence))}`;
+function renderListItems(comparison: Comparison, wishes: RenderOptions, characters: number): string {
+  const toItem = (sentence: string): string => `- ${quoteForComment(truncateSentence(sentence))}`;
   const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
     const shown = linesThatFit(items, room);
     return shown.length < items.length
@@ -158,7 +165,7 @@ function renderListItems(comparison: Comparison, wishes: RenderWishes, character
       : shown;
   };
   const notices = keepFirstItems((comparison.notices ?? []).map(toItem), characters);
-  const addresses = addressLines(comparison).map((line) => `  ${toItem(line)}`);
+  const addresses = listVipLines(comparison).map((line) => `  ${toItem(line)}`);
   const head = [
     ...notices,
     ...(addresses.length > 0
@@ -166,17 +173,17 @@ function renderListItems(comparison: Comparison, wishes: RenderWishes, character
       : []),
   ];
   const sentences = keepFirstItems(
-    sentencesOf(comparison, wishes).map(toItem),
+    listSummarySentences(comparison, wishes).map(toItem),
     characters - head.join('\n').length,
   );
   return `${[...head, ...sentences].join('\n')}\n`;
 }
 
-function shortened(sentence: string): string {
+function truncateSentence(sentence: string): string {
   return sentence.length > sentenceCharacters ? `${sentence.slice(0, sentenceCharacters)}…` : sentence;
 }
 
-function fold(title: string, text: string): string {
+function renderCollapsedBlock(title: string, text: string): string {
   const visible = visibleText(text);
   // The code fence is longer than any run of backticks in the text, so that the text cannot close it.
   const longestRun = Math.max(2, ...(visible.match(/`+/g) ?? []).map((run) => run.length));

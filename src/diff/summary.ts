@@ -9,7 +9,7 @@ import { secondsInWords } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { PlacementModel, usualNode } from '../verify/placement-model.ts';
-import { groupNames, withLaterNames } from './address-changes.ts';
+import { applyLaterGroupNames, matchGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
 /** The effect on a group when its active node fails, or when a check fails on that node. */
@@ -31,7 +31,7 @@ const kinds: Readonly<Record<string, TrackedObject['kind']>> = {
 };
 
 /** Computes where each group moves if its active node fails, or if a check fails on that node. */
-function failoversOf(plan: Plan): Failover[] {
+function simulateFailovers(plan: Plan): Failover[] {
   const { locations, setting, byId } = contentsOf(plan);
   const following = new Set(plan.followed?.map(({ group }) => group));
   return plan.instances.flatMap(({ group: id }) => {
@@ -44,13 +44,13 @@ function failoversOf(plan: Plan): Failover[] {
     const group = byId.get(id);
     // Model each group with only its own resources, so that the total time grows linearly with the plan.
     const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
-    return failoversOfGroup({ ...part, instances: [], colocations: [] }, id, watching);
+    return simulateGroupFailovers({ ...part, instances: [], colocations: [] }, id, watching);
   });
 }
 
-function failoversOfGroup(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
+function simulateGroupFailovers(plan: Plan, group: string, checks: readonly Primitive[]): Failover[] {
   const objects = checks.flatMap((check) => {
-    const object = trackedBy(check);
+    const object = toTrackedObject(check);
     return object ? [{ check: check.id, object }] : [];
   });
   const tracked = objects.map(({ object }) => object);
@@ -60,20 +60,20 @@ function failoversOfGroup(plan: Plan, group: string, checks: readonly Primitive[
   const start = model.start();
   const from = start.placements.get(group)?.nodes[0];
   if (from === undefined) return [];
-  const failover = (cause: string, event: ClusterEvent): Failover => {
+  const simulateFailure = (cause: string, event: ClusterEvent): Failover => {
     const [to] = model.next(start, event, { quorate: true }).placements.get(group)?.nodes ?? [];
     return { group, cause, from, to };
   };
   return [
-    failover(`${from} fails`, { kind: 'dies', node: from }),
+    simulateFailure(`${from} fails`, { kind: 'dies', node: from }),
     ...objects.map(({ check, object }) =>
-      failover(`${check} fails on ${from}`, { kind: 'fails', node: from, object }),
+      simulateFailure(`${check} fails on ${from}`, { kind: 'fails', node: from, object }),
     ),
   ];
 }
 
 /** Returns the tracked object that represents a check resource in the placement model. */
-function trackedBy({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
+function toTrackedObject({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind = attributes['interface'] === undefined ? entryIn(kinds, agent) : 'interface';
   if (!kind) return undefined;
   const name =
@@ -83,17 +83,17 @@ function trackedBy({ agent, attributes, origin }: Primitive): TrackedObject | un
 }
 
 /** Describes the failures after which a group ends up on a different node than before the change. */
-function changedFailovers(before: Plan, after: Plan): string[] {
+function describeChangedFailovers(before: Plan, after: Plan): string[] {
   const keyOf = ({ group, cause }: Failover) => `${group} ${cause}`;
-  const formerOnes = new Map(failoversOf(before).map((failover) => [keyOf(failover), failover]));
-  return failoversOf(after).flatMap((now) => {
+  const formerOnes = new Map(simulateFailovers(before).map((failover) => [keyOf(failover), failover]));
+  return simulateFailovers(after).flatMap((now) => {
     const former = formerOnes.get(keyOf(now));
     if (!former || former.to === now.to) return [];
-    return `If ${now.cause}, ${now.group} ${resultOf(now)}. Before the change, it ${resultOf(former, true)}.`;
+    return `If ${now.cause}, ${now.group} ${describeFailoverResult(now)}. Before the change, it ${describeFailoverResult(former, true)}.`;
   });
 }
 
-function resultOf({ from, to }: Failover, isPast = false): string {
+function describeFailoverResult({ from, to }: Failover, isPast = false): string {
   if (to === undefined) return isPast ? 'ran on no node' : 'runs on no node';
   if (to === from) return isPast ? 'stayed there' : 'stays there';
   return `${isPast ? 'moved' : 'moves'} to ${to}`;
@@ -106,26 +106,26 @@ const mostSentences = 10;
  * Summarises the changes to the cluster in at most ten sentences. Things that stay the same come last, and VIPs are
  * described separately.
  */
-export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
+export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
-  const former = withLaterNames(before, after);
-  const checks = changedChecks(former, after);
+  const former = applyLaterGroupNames(before, after);
+  const checks = describeChangedChecks(former, after);
   const [oldTime, time] = [before, after].map(({ cluster }) => secondsInWords(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
-    ...changedFailovers(former, after),
-    ...changedNodes(before, after),
-    ...changedNames(before, after),
-    ...changedGroups(former, after),
+    ...describeChangedFailovers(former, after),
+    ...describeChangedNodes(before, after),
+    ...describeRenamedGroups(before, after),
+    ...describeChangedGroups(former, after),
     ...checks,
     ...(oldTime === time ? [] : [`${failover} instead of ${oldTime}.`]),
-    ...changedSettings(before, after),
-    ...otherChanges(before, after, changes),
+    ...describeChangedSettings(before, after),
+    ...describeOtherChanges(before, after, changes),
   ];
   const same = [
-    ...assumedNodes(after),
+    ...describeAssumedNodes(after),
     ...(checks.length === 0 ? ['The checks stay the same.'] : []),
-    ...firstReports(before, after),
+    ...explainUnreportedScores(before, after),
     ...(oldTime === time ? [`${failover}, as before.`] : []),
   ];
   const shown = [...changed, ...same].slice(0, mostSentences);
@@ -136,11 +136,11 @@ export function summaryOf(before: Plan, after: Plan, changes: readonly PlanChang
 }
 
 /** Describes new directives that are not translated exactly, each with the reason. */
-export function lossesOf(before: Plan, after: Plan): string[] {
-  const inWords = ({ path, fate, reason }: Fate) =>
+export function describeNewInexactDirectives(before: Plan, after: Plan): string[] {
+  const describeOutcome = ({ path, fate, reason }: Fate) =>
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
-  const known = new Set(before.fates.map(inWords));
-  const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(inWords));
+  const known = new Set(before.fates.map(describeOutcome));
+  const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(describeOutcome));
   const said = [...losses].filter((loss) => !known.has(loss));
   const more = said.length - mostLosses;
   return [
@@ -153,34 +153,42 @@ const mostLosses = 3;
 const lossy: readonly FateKind[] = ['approximate', 'manual', 'ignored', 'unknown'];
 
 /** Returns the names in the first list that the second list lacks. */
-function onlyIn(some: readonly string[], others: readonly string[]): string[] {
+function subtractNames(some: readonly string[], others: readonly string[]): string[] {
   return some.filter((name) => !others.includes(name));
 }
 
 /** Returns a sentence about the names in singular or plural, or no sentence if the list is empty. */
-function ifAny(names: readonly string[], singular: string, several: string): string[] {
+function makeSentenceIfAny(names: readonly string[], singular: string, several: string): string[] {
   return names.length === 0 ? [] : [`${listOf(names)} ${names.length === 1 ? singular : several}.`];
 }
 
-function changedNodes(before: Plan, after: Plan): string[] {
+function describeChangedNodes(before: Plan, after: Plan): string[] {
   const namesOf = ({ nodes }: Plan) => nodes.map(({ name }) => name);
   const [old, fresh] = [namesOf(before), namesOf(after)];
   return [
-    ...ifAny(onlyIn(fresh, old), 'is a new node of the cluster', 'are new nodes of the cluster'),
-    ...ifAny(onlyIn(old, fresh), 'is no longer a node of the cluster', 'are no longer nodes of the cluster'),
+    ...makeSentenceIfAny(
+      subtractNames(fresh, old),
+      'is a new node of the cluster',
+      'are new nodes of the cluster',
+    ),
+    ...makeSentenceIfAny(
+      subtractNames(old, fresh),
+      'is no longer a node of the cluster',
+      'are no longer nodes of the cluster',
+    ),
   ];
 }
 
 /** Describes the nodes that are only assumed, because no file was given for them. */
-function assumedNodes({ nodes }: Plan): string[] {
+function describeAssumedNodes({ nodes }: Plan): string[] {
   const assumed = nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const why =
     "only one node's configuration is given, and the names and priorities of its peers are not known";
-  return ifAny(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
+  return makeSentenceIfAny(assumed, `is assumed: ${why}`, `are assumed: ${why}`);
 }
 
-function changedNames(before: Plan, after: Plan): string[] {
-  const names = groupNames(before, after);
+function describeRenamedGroups(before: Plan, after: Plan): string[] {
+  const names = matchGroupNames(before, after);
   return before.instances.flatMap(({ group }) => {
     const fresh = names.get(group) ?? group;
     const isRenamed = fresh !== group && after.instances.some((instance) => instance.group === fresh);
@@ -189,7 +197,7 @@ function changedNames(before: Plan, after: Plan): string[] {
 }
 
 /** Describes new groups, and changes to a group's active node, priorities or preemption. */
-function changedGroups(before: Plan, after: Plan): string[] {
+function describeChangedGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
   return after.instances.flatMap((now) => {
     const former = formerOnes.get(now.group);
@@ -198,8 +206,8 @@ function changedGroups(before: Plan, after: Plan): string[] {
       return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
     const old = usualNode(before, former);
     return [
-      ...(holder === old ? [] : [holderInWords(now, holder, old)]),
-      ...prioritiesInWords(now, former, holder === old ? holder : undefined),
+      ...(holder === old ? [] : [describeNewActiveNode(now, holder, old)]),
+      ...describeChangedPriorities(now, former, holder === old ? holder : undefined),
       ...(now.preempts === former.preempts
         ? []
         : now.preempts
@@ -209,7 +217,7 @@ function changedGroups(before: Plan, after: Plan): string[] {
   });
 }
 
-function holderInWords(now: PlanInstance, holder?: string, old?: string): string {
+function describeNewActiveNode(now: PlanInstance, holder?: string, old?: string): string {
   const before = `Before the change, it ${old === undefined ? 'preferred no node' : `was active on ${old}`}`;
   if (holder === undefined)
     return `${now.group} now prefers no node, because the scores are equal. ${before}.`;
@@ -221,7 +229,7 @@ function holderInWords(now: PlanInstance, holder?: string, old?: string): string
  * Describes the changed priorities of a group.
  * @param staysOn the active node, if it is the same before and after the change
  */
-function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
+function describeChangedPriorities(now: PlanInstance, former: PlanInstance, staysOn?: string): string[] {
   const changed = now.nodes.flatMap(({ node, priority }) => {
     const earlier = former.nodes.find((ranked) => ranked.node === node)?.priority;
     const isKnown = priority !== undefined && earlier !== undefined;
@@ -232,7 +240,7 @@ function prioritiesInWords(now: PlanInstance, former: PlanInstance, staysOn?: st
   return [`The priority of ${now.group} is now ${listOf(changed)}${stays}.`];
 }
 
-function changedChecks(before: Plan, after: Plan): string[] {
+function describeChangedChecks(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(reportChecks(before).map((check) => [check.id, check]));
   const now = reportChecks(after);
   const removed = [...formerOnes.keys()].filter((name) => !now.some(({ id }) => id === name));
@@ -249,7 +257,7 @@ function changedChecks(before: Plan, after: Plan): string[] {
           : [`${id} now has a different effect: ${effect}.`]),
       ];
     }),
-    ...ifAny(removed, 'is no longer checked', 'are no longer checked'),
+    ...makeSentenceIfAny(removed, 'is no longer checked', 'are no longer checked'),
   ];
 }
 
@@ -257,7 +265,7 @@ function changedChecks(before: Plan, after: Plan): string[] {
  * Explains a changed score in the `-unreported` constraints. That score is derived from the others, and would puzzle a
  * reader of the changed commands.
  */
-function firstReports(before: Plan, after: Plan): string[] {
+function explainUnreportedScores(before: Plan, after: Plan): string[] {
   const scoresOf = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
@@ -271,13 +279,13 @@ function firstReports(before: Plan, after: Plan): string[] {
   return isOther ? [same] : [];
 }
 
-function changedSettings(before: Plan, after: Plan): string[] {
+function describeChangedSettings(before: Plan, after: Plan): string[] {
   const [former, now] = [before.cluster, after.cluster];
-  const partition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
+  const describePartition = ({ cluster, nodes }: Plan) => explainQuorum(cluster, nodes.length).partition;
   return [
     ...(former.name === now.name ? [] : [`The cluster is now called ${now.name} instead of ${former.name}.`]),
     ...(former.fencing === now.fencing ? [] : [`Fencing is now ${now.fencing === 'none' ? 'off' : 'on'}.`]),
-    ...(partition(before) === partition(after) ? [] : [partition(after)]),
+    ...(describePartition(before) === describePartition(after) ? [] : [describePartition(after)]),
   ];
 }
 
@@ -287,7 +295,7 @@ const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fenc
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /** Lists changed resources, files and manual steps that no other sentence covers. */
-function otherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
+function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const told = new Set(
     [before, after].flatMap((plan) => [
       ...reportChecks(plan).flatMap(({ id }) => [id, `${id}-clone`]),
@@ -297,11 +305,11 @@ function otherChanges(before: Plan, after: Plan, changes: readonly PlanChange[])
   const addresses = new Set(
     [before, after].flatMap((plan) => contentsOf(plan).addresses.map(({ resource }) => resource)),
   );
-  const isTold = ({ kind, name, fields }: PlanChange) =>
+  const isAlreadyDescribed = ({ kind, name, fields }: PlanChange) =>
     told.has(name) ||
     (addresses.has(name) && (kind !== 'changed' || fields.every(({ field }) => ownPlace.includes(field))));
   const rest = changes.filter(
-    (change) => areas.includes(change.area) && !(change.area === 'resource' && isTold(change)),
+    (change) => areas.includes(change.area) && !(change.area === 'resource' && isAlreadyDescribed(change)),
   );
   return (['added', 'removed', 'changed'] as const).flatMap((kind) => {
     const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);

@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../plan/plan.ts';
-import { valuesAsWords, withoutHyphenPairs } from '../quote-xml.ts';
+import { escapeSpacesInValues, separateHyphens } from '../quote-xml.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import {
   formatRuleCondition,
@@ -92,7 +92,7 @@ function renderLocationConstraint(constraint: Constraint): string {
 
 /** Returns a crmsh `xml` statement, which embeds raw XML for elements that crmsh has no syntax for. */
 function renderXmlStatement(lines: readonly string[]): string {
-  return `xml ${valuesAsWords(joinIntoOneLine(lines))}`;
+  return `xml ${escapeSpacesInValues(joinIntoOneLine(lines))}`;
 }
 
 /** Returns the fencing_topology statement for all nodes. The devices of one level are separated by commas. */
@@ -125,7 +125,7 @@ function formatClause(keyword: string, values: Readonly<Record<string, string>>)
  * defused, because it would continue the line.
  */
 function formatComment(text: string): string {
-  return `# ${withoutHyphenPairs(text)}`.replace(/\\$/, '\\ .').trimEnd();
+  return `# ${separateHyphens(text)}`.replace(/\\$/, '\\ .').trimEnd();
 }
 
 /**

@@ -66,7 +66,7 @@ const kept = 2;
  * Only VIPs without constraints of their own are removed. The stickiness of the remaining members is raised, so that
  * the group's total stays the same.
  */
-export function withFewerAddresses(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
+export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
   const bound = new Set([
     ...constraints.map(({ resource }) => resource),

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeBundle } from '../../src/cli/write-bundle.ts';
+import { writeOutputDirectory } from '../../src/cli/write-bundle.ts';
 import { checksumsName } from '../../src/emit/scripts.ts';
 import { planFormat } from '../../src/plan/plan.ts';
 import { type Artefact, artefactNames } from '../../src/translation.ts';
@@ -44,7 +44,7 @@ const contents = (path = folder) =>
 const expected = (mark: string) => Object.fromEntries(bundle(mark).map(({ name, text }) => [name, text]));
 
 test('the directory holds the generated files and nothing else, scripts with their run bit', () => {
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
   expect(contents()).toEqual(expected('new'));
   for (const { name, executable } of bundle('new')) {
     expect(statSync(join(folder, name)).mode & 0o777, name).toBe(executable ? 0o755 : 0o644);
@@ -53,27 +53,27 @@ test('the directory holds the generated files and nothing else, scripts with the
 
 test('directories are made as needed', () => {
   const deep = join(folder, 'a', 'b');
-  expect(writeBundle(deep, bundle('new'))).toEqual({ kind: 'written', copies: [] });
+  expect(writeOutputDirectory(deep, bundle('new'))).toEqual({ kind: 'written', copies: [] });
   expect(contents(deep)).toEqual(expected('new'));
 });
 
 test('a former bundle is replaced and other files stay', () => {
-  writeBundle(folder, bundle('old'));
+  writeOutputDirectory(folder, bundle('old'));
   writeFileSync(join(folder, 'notes.txt'), 'mine');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
   expect(contents()).toEqual({ ...expected('new'), 'notes.txt': 'mine' });
 });
 
 test.each([1, 2, 3, 4, 5, 6, 7])(
   'when the rename number %i fails, the former bundle is complete again',
   (failing) => {
-    writeBundle(folder, bundle('old'));
+    writeOutputDirectory(folder, bundle('old'));
     let count = 0;
     const rename: typeof renameSync = (from, to) => {
       if (++count === failing) throw new Error('ENOSPC: no space left on device, rename');
       renameSync(from, to);
     };
-    expect(writeBundle(folder, bundle('new'), { rename })).toEqual({
+    expect(writeOutputDirectory(folder, bundle('new'), { rename })).toEqual({
       kind: 'failed',
       reason: 'no space left on device',
     });
@@ -87,17 +87,17 @@ test('when it fails in a new directory, nothing is left of it', () => {
     if (++count === 3) throw new Error('no');
     renameSync(from, to);
   };
-  expect(writeBundle(join(folder, 'deep'), bundle('new'), { rename })).toMatchObject({
+  expect(writeOutputDirectory(join(folder, 'deep'), bundle('new'), { rename })).toMatchObject({
     kind: 'failed',
   });
   expect(readdirSync(top)).toEqual([]);
 });
 
 test.each(artefactNames)('a directory in place of %s stops it before anything is written', (name) => {
-  writeBundle(folder, bundle('old'));
+  writeOutputDirectory(folder, bundle('old'));
   rmSync(join(folder, name));
   mkdirSync(join(folder, name));
-  expect(writeBundle(folder, bundle('new'))).toMatchObject({ kind: 'foreign' });
+  expect(writeOutputDirectory(folder, bundle('new'))).toMatchObject({ kind: 'foreign' });
   const others = artefactNames.filter((entry) => entry !== name);
   for (const other of others) expect(readFileSync(join(folder, other), 'utf8')).toBe(expected('old')[other]);
 });
@@ -105,33 +105,36 @@ test.each(artefactNames)('a directory in place of %s stops it before anything is
 test("somebody's own backup.sh is not overwritten", () => {
   mkdirSync(folder);
   writeFileSync(join(folder, 'backup.sh'), 'mine');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'foreign', name: 'backup.sh' });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({ kind: 'foreign', name: 'backup.sh' });
   expect(contents()).toEqual({ 'backup.sh': 'mine' });
 });
 
 test('a plan.json of another program is not taken for a bundle', () => {
   mkdirSync(folder);
   writeFileSync(join(folder, 'plan.json'), '{"format":"terraform"}');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'foreign', name: 'plan.json' });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({ kind: 'foreign', name: 'plan.json' });
 });
 
 test('a link in place of a generated file is replaced, and what it points to is not touched', () => {
-  writeBundle(folder, bundle('old'));
+  writeOutputDirectory(folder, bundle('old'));
   writeFileSync(join(top, 'elsewhere'), 'mine');
   rmSync(join(folder, 'check.sh'));
   symlinkSync(join(top, 'elsewhere'), join(folder, 'check.sh'));
-  expect(writeBundle(folder, bundle('new'), { overwrite: true })).toMatchObject({ kind: 'written' });
+  expect(writeOutputDirectory(folder, bundle('new'), { overwrite: true })).toMatchObject({ kind: 'written' });
   expect(contents()).toEqual({ ...expected('new'), 'check.sh.old': 'mine' });
   expect(readFileSync(join(top, 'elsewhere'), 'utf8')).toBe('mine');
 });
 
 test('a file in place of the directory is a failure with a reason', () => {
   writeFileSync(folder, '');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'failed', reason: 'file already exists' });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({
+    kind: 'failed',
+    reason: 'file already exists',
+  });
 });
 
 test('the checksums are what sha256sum -c takes', () => {
-  writeBundle(folder, bundle('new'));
+  writeOutputDirectory(folder, bundle('new'));
   const check = () =>
     spawnSync('sha256sum', ['--quiet', '-c', checksumsName], { cwd: folder, encoding: 'utf8' });
   expect(check()).toMatchObject({ status: 0, stdout: '' });
@@ -140,31 +143,34 @@ test('the checksums are what sha256sum -c takes', () => {
 });
 
 test('an edited file is replaced only on demand, and a copy stays each time', () => {
-  writeBundle(folder, bundle('old'));
+  writeOutputDirectory(folder, bundle('old'));
   writeFileSync(join(folder, 'migrate.sh'), 'mine');
   const before = contents();
-  expect(writeBundle(folder, bundle('new'))).toMatchObject({
+  expect(writeOutputDirectory(folder, bundle('new'))).toMatchObject({
     kind: 'edited',
     files: [{ name: 'migrate.sh' }],
   });
   expect(contents()).toEqual(before);
-  writeBundle(folder, bundle('new'), { overwrite: true });
+  writeOutputDirectory(folder, bundle('new'), { overwrite: true });
   writeFileSync(join(folder, 'migrate.sh'), 'mine again');
-  writeBundle(folder, bundle('new'), { overwrite: true });
+  writeOutputDirectory(folder, bundle('new'), { overwrite: true });
   const copies = { 'migrate.sh.old': 'mine', 'migrate.sh.old2': 'mine again' };
   expect(contents()).toEqual({ ...expected('new'), ...copies });
 });
 
 test('a bundle without checksums is replaced, and copies stay of what differs', () => {
-  writeBundle(folder, bundle('new'));
+  writeOutputDirectory(folder, bundle('new'));
   rmSync(join(folder, checksumsName));
   writeFileSync(join(folder, 'migrate.sh'), 'mine');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'written', copies: ['migrate.sh.old'] });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({
+    kind: 'written',
+    copies: ['migrate.sh.old'],
+  });
   expect(contents()).toEqual({ ...expected('new'), 'migrate.sh.old': 'mine' });
 });
 
 test('the line ends of Windows are no edit', () => {
-  writeBundle(folder, bundle('old'));
+  writeOutputDirectory(folder, bundle('old'));
   writeFileSync(join(folder, 'migrate.sh'), 'old migrate.sh\r\n');
-  expect(writeBundle(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
+  expect(writeOutputDirectory(folder, bundle('new'))).toEqual({ kind: 'written', copies: [] });
 });

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { renderHuman, terminalColours } from '../../src/diagnostics/render-human.ts';
-import { flood, misspelt, plain, sources } from './sample-diagnostics.ts';
+import { createManyDiagnostics, misspelt, plain, sources } from './sample-diagnostics.ts';
 
 test('a diagnostic shows its summary, place, frame, detail, notes, help and suggestion, in this order', () => {
   expect(renderHuman([misspelt], { sources })).toBe(`warning[KP101]: unknown keyword 'prioritty'
@@ -62,7 +62,7 @@ test('without colours no escape sequence is printed, whatever is in the user’s
 });
 
 test('of many warnings of one kind people see three in full, ten by place, and how many more there are', () => {
-  const shown = renderHuman(flood(200, 'warning'), { sources });
+  const shown = renderHuman(createManyDiagnostics(200, 'warning'), { sources });
   expect(shown.match(/^warning\[KP105\]: finding/gm)).toHaveLength(3);
   expect(shown).toContain('warning[KP105]: 197 more of this kind\n   lb1.conf:1:1: finding 4\n');
   expect(shown).toContain('   lb1.conf:1:1: finding 13\n   and 187 more\n\n200 warnings.');
@@ -70,6 +70,6 @@ test('of many warnings of one kind people see three in full, ten by place, and h
 });
 
 test('every error is told, however many there are', () => {
-  const shown = renderHuman(flood(200, 'error'), { sources });
+  const shown = renderHuman(createManyDiagnostics(200, 'error'), { sources });
   for (let number = 1; number <= 200; number++) expect(shown).toContain(`finding ${number}\n`);
 });

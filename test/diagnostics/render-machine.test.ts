@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { renderGithub, renderJson, renderSarif } from '../../src/diagnostics/render-for-programs.ts';
-import { flood, misspelt, plain } from './sample-diagnostics.ts';
+import { createManyDiagnostics, misspelt, plain } from './sample-diagnostics.ts';
 
 const options = { version: '1.2.3', findings: catalogue, pathOf: (file: string) => `ha/${file}` };
 
 test('JSON carries every diagnostic with every field, none merged', () => {
-  const document = JSON.parse(renderJson([misspelt, plain, ...flood(50, 'note')]));
+  const document = JSON.parse(renderJson([misspelt, plain, ...createManyDiagnostics(50, 'note')]));
   expect(document.format).toBe('kp2pcm.diagnostics/1');
   expect(document.counts).toEqual({ error: 1, warning: 1, note: 50 });
   expect(document.diagnostics).toHaveLength(52);
@@ -26,7 +26,7 @@ test('a GitHub command names the file as the repository does, with its lines and
 });
 
 test('a message that GitHub shows in the log alone, after ten of its kind, has its place and code in it', () => {
-  const lines = renderGithub([...flood(9, 'warning'), plain, misspelt, misspelt]).split('\n');
+  const lines = renderGithub([...createManyDiagnostics(9, 'warning'), plain, misspelt, misspelt]).split('\n');
   expect(lines[10]).toMatch(/::Keepalived ignores the line\./);
   expect(lines[11]).toMatch(
     /::lb1\.conf:3: KP101: unknown keyword 'prioritty'%0AKeepalived ignores the line\./,

@@ -37,7 +37,7 @@ export const plain: Diagnostic = {
 };
 
 /** Returns many numbered diagnostics with the same code. */
-export function flood(count: number, severity: Diagnostic['severity']): Diagnostic[] {
+export function createManyDiagnostics(count: number, severity: Diagnostic['severity']): Diagnostic[] {
   return Array.from({ length: count }, (_, index) => ({
     code: 'KP105',
     severity,

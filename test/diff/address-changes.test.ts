@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { addressChanges } from '../../src/diff/address-changes.ts';
+import { describeVipChanges } from '../../src/diff/address-changes.ts';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
-import { summaryOf } from '../../src/diff/summary.ts';
+import { summarizeChanges } from '../../src/diff/summary.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -87,21 +87,20 @@ describe('what becomes of the addresses', () => {
     ['another name of an instance moves nothing', { names: ['VI_1', 'VI_API'] }, [stay()]],
     ['two that swap their names move nothing', { names: ['VI_API', 'VI_WEB'] }, [stay()]],
   ])('%s', (_what, after, lines) => {
-    expect(addressChanges(pair(), pair(after))).toEqual(lines);
+    expect(describeVipChanges(pair(), pair(after))).toEqual(lines);
   });
 
   test('addresses are handed over between a resource of each and a shared one, which changes only what differs', () => {
     const list = { addresses: 'list' } as const;
-    expect(addressChanges(pair(), pair({}, list))).toEqual([stay()]);
-    expect(addressChanges(pair({}, list), pair({ api: ['192.0.2.60/24', '192.0.2.51/25'] }, list))).toEqual([
-      '192.0.2.51 on lb2 becomes eth0/25, with a short downtime',
-      stay('192.0.2.50 192.0.2.60'),
-    ]);
+    expect(describeVipChanges(pair(), pair({}, list))).toEqual([stay()]);
+    expect(
+      describeVipChanges(pair({}, list), pair({ api: ['192.0.2.60/24', '192.0.2.51/25'] }, list)),
+    ).toEqual(['192.0.2.51 on lb2 becomes eth0/25, with a short downtime', stay('192.0.2.50 192.0.2.60')]);
   });
 
   test('an address that comes to a second interface is added there', () => {
     const twice = pair({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] });
-    expect(addressChanges(pair(), twice)).toEqual([
+    expect(describeVipChanges(pair(), twice)).toEqual([
       '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 gets a new agent',
       '192.0.2.50%eth1 is added on lb1',
       stay('192.0.2.60 192.0.2.51'),
@@ -114,13 +113,13 @@ describe('what becomes of the addresses', () => {
       const lb1 = vrrpInstance({ before: check, priority: 100, lines: tracked });
       return planNodes({ lb1, lb2: vrrpInstance({ before: check, priority: 120 }) }).plan;
     };
-    expect(addressChanges(planWith(''), planWith('track_script {\nchk\n}\n'))).toEqual([
+    expect(describeVipChanges(planWith(''), planWith('track_script {\nchk\n}\n'))).toEqual([
       '192.0.2.1 moves from lb2 to lb1, without downtime: lb1 has the highest score for VI_1',
     ]);
   });
 
   test('where no node was preferred, none is named from which an address moves', () => {
-    const [line] = addressChanges(pair({ priorities: [100, 100] }), pair());
+    const [line] = describeVipChanges(pair({ priorities: [100, 100] }), pair());
     expect(line).toBe(
       '192.0.2.50 moves to lb1, with a short downtime if it was on another node: lb1 has the highest score for VI_WEB',
     );
@@ -129,7 +128,7 @@ describe('what becomes of the addresses', () => {
 
 test('swapped names of instances are said as such, and not as other priorities', () => {
   const [before, after] = [pair(), pair({ names: ['VI_API', 'VI_WEB'] })];
-  expect(summaryOf(before, after, comparePlans(before, after))).toEqual([
+  expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
     'The group VI_WEB is now called VI_API.',
     'The group VI_API is now called VI_WEB.',
     'The checks stay the same.',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { changedCommands, comparePlans } from '../../src/diff/compare-plans.ts';
-import { summaryOf } from '../../src/diff/summary.ts';
+import { comparePlans, listChangedCommands } from '../../src/diff/compare-plans.ts';
+import { summarizeChanges } from '../../src/diff/summary.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -16,7 +16,7 @@ function planOf(texts: Readonly<Record<string, string>>, options?: TranslateOpti
 
 function told(texts: Readonly<Record<string, string>>, options?: TranslateOptions) {
   const [before, after] = [planOf({ lb1, lb2 }), planOf(texts, options)];
-  return summaryOf(before, after, comparePlans(before, after));
+  return summarizeChanges(before, after, comparePlans(before, after));
 }
 
 const onBoth = (from: string | RegExp, to: string) => ({
@@ -29,7 +29,7 @@ test('which failures move the addresses elsewhere than before comes first', () =
   const withWeight = (weight: string) => planOf(onBoth('weight -60', `weight ${weight}`));
   const told = (before: string, after: string) => {
     const [old, fresh] = [withWeight(before), withWeight(after)];
-    return summaryOf(old, fresh, comparePlans(old, fresh))[0];
+    return summarizeChanges(old, fresh, comparePlans(old, fresh))[0];
   };
   const cause = 'If check-chk_haproxy fails on lb1, VI_WEB';
   expect(told('-60', '-10')).toBe(`${cause} stays there. Before the change, it moved to lb2.`);
@@ -43,7 +43,7 @@ test('an address more is told where the addresses are, also in a shared resource
     return planOf(onBoth(/^.*10\.20\.0\.10.*\n/m, `${addresses.join('\n')}\n`));
   };
   const [before, after] = [plan(3), plan(4)];
-  expect(summaryOf(before, after, comparePlans(before, after))).toEqual([
+  expect(summarizeChanges(before, after, comparePlans(before, after))).toEqual([
     'The checks stay the same.',
     'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
   ]);
@@ -62,7 +62,7 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
     if (value?.id === 'link-eth0') return { ...value, agent: 'ocf:heartbeat:ethmonitor' };
     return value;
   }) as Plan;
-  expect(summaryOf(former, now, comparePlans(former, now))).toEqual([
+  expect(summarizeChanges(former, now, comparePlans(former, now))).toEqual([
     'interface-eth0 is a new check (link of eth0, at once): VI_WEB: cannot run where eth0 has no link.',
     'link-eth0 is no longer checked.',
     'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
@@ -127,7 +127,7 @@ describe('the sentences about a change', () => {
     const [before, after] = ['150', '160'].map((priority) =>
       planOf({ lb1: lb1.replace('priority 150', `priority ${priority}`).replace('MASTER', 'BACKUP') }),
     ) as [Plan, Plan];
-    const sentences = summaryOf(before, after, comparePlans(before, after));
+    const sentences = summarizeChanges(before, after, comparePlans(before, after));
     expect(sentences.filter((sentence) => /priorit|node2/.test(sentence))).toEqual([
       'The priority of VI_WEB is now 160 on lb1 (was 150).',
       "node2 is assumed: only one node's configuration is given, and the names and priorities of its peers are not known.",
@@ -168,7 +168,7 @@ describe('the sentences about a change', () => {
 
 test('the commands that changed are those that an administrator would type', () => {
   const after = planOf({ lb1: lb1.replace('priority 150', 'priority 160'), lb2 });
-  expect(changedCommands(planOf({ lb1, lb2 }), after)).toEqual([
+  expect(listChangedCommands(planOf({ lb1, lb2 }), after)).toEqual([
     '- pcs constraint location VI_WEB prefers lb1=1150 lb2=1100',
     '+ pcs constraint location VI_WEB prefers lb1=1160 lb2=1100',
   ]);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
-import { summaryOf } from '../../src/diff/summary.ts';
+import { summarizeChanges } from '../../src/diff/summary.ts';
 import { emitReport } from '../../src/emit/report.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import { secondsInWords } from '../../src/plan/failover-time.ts';
@@ -19,7 +19,7 @@ test('a plan has one failover time, in the report, in migrate.sh and in a compar
   expect(textOf(plan)).toMatch(new RegExp(`this plan.* \\| up to ${time} \\|$`, 'm'));
   expect(textOf(plan)).toContain('| Keepalived | 0.6 s | up to 3.6 s |');
   expect(emitScripts(plan, ['migrate.sh'])[0]?.text).toContain(`are up elsewhere in about ${time}\n`);
-  expect(summaryOf(before, plan, comparePlans(before, plan)).join(' ')).toContain(
+  expect(summarizeChanges(before, plan, comparePlans(before, plan)).join(' ')).toContain(
     `are up on another node after about ${time} instead of`,
   );
 });

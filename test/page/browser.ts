@@ -34,7 +34,7 @@ export class OpenPage {
   }
 
   /** Waits until the page contains the text. */
-  async says(text: string): Promise<void> {
+  async waitForText(text: string): Promise<void> {
     await this.page.waitForFunction((wanted) => (document.body.textContent ?? '').includes(wanted), {}, text);
   }
 

@@ -34,7 +34,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
   async function openExample(): Promise<OpenPage> {
     const open = await browser.open();
     await open.click('button', 'Show an example');
-    await open.says('192.0.2.10/24');
+    await open.waitForText('192.0.2.10/24');
     return open;
   }
 
@@ -46,9 +46,9 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const open = await browser.open();
     const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
     await input.uploadFile(join(browser.folder, 'lb1.conf'));
-    await open.says('The configuration of node2 is assumed');
+    await open.waitForText('The configuration of node2 is assumed');
     await open.click('button', 'Switch off lb1');
-    await open.says('Pacemaker moves the VIPs to node2');
+    await open.waitForText('Pacemaker moves the VIPs to node2');
     await open.page.evaluate((text) => {
       const dropped = new DataTransfer();
       dropped.items.add(new File([text], 'lb2.conf'));
@@ -56,9 +56,9 @@ describe.skipIf(!ready)('the page in a browser', () => {
       place?.dispatchEvent(new DragEvent('drop', { dataTransfer: dropped, bubbles: true, cancelable: true }));
     }, textOf('lb2.conf'));
     await open.click('radio', 'lb1.conf');
-    await open.says('192.0.2.10/24');
+    await open.waitForText('192.0.2.10/24');
     await open.type('Text of lb1.conf', textOf('lb1.conf').replace('192.0.2.10', '192.0.2.77'));
-    await open.says('192.0.2.77/24');
+    await open.waitForText('192.0.2.77/24');
     await open.type('Text of lb1.conf', textOf('lb1.conf').replace('priority 150', 'priorty 150'));
     await open.click('button', 'lb1.conf:27');
     const selected = () => {
@@ -72,15 +72,17 @@ describe.skipIf(!ready)('the page in a browser', () => {
   it('moves the addresses when a node, a check or a link fails, also by the keyboard', async () => {
     const open = await openExample();
     await open.click('button', 'Fail chk_haproxy on lb1');
-    await open.says('Keepalived moves the VIPs to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90.');
-    await open.says(
+    await open.waitForText(
+      'Keepalived moves the VIPs to lb2 within 7.6 s: lb2 has 100, lb1 has 150 − 60 = 90.',
+    );
+    await open.waitForText(
       'Pacemaker moves the VIPs to lb2 in about 4.5 s: lb2 has 1100, lb1 has 1150 − 60 = 1090.',
     );
     await (await open.find('button', 'Switch off lb2')).focus();
     await open.page.keyboard.press('Enter');
-    await open.says('lb2 fails');
+    await open.waitForText('lb2 fails');
     await open.click('button', 'Cut eth0 on lb1');
-    await open.says('Pacemaker stops the VIPs');
+    await open.waitForText('Pacemaker stops the VIPs');
     await open.click('button', 'Repair everything');
     await open.find('button', 'Cut eth0 on lb1');
     expectQuiet(open);
@@ -92,9 +94,9 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const folder = new URL('../../fixtures/companion/follows-database/', import.meta.url);
     const files = ['db1.conf', 'db2.conf', 'kp2pcm.yaml'].map((name) => new URL(name, folder).pathname);
     await input.uploadFile(...files);
-    await open.says('VI_REDIS runs where redis-clone is promoted');
+    await open.waitForText('VI_REDIS runs where redis-clone is promoted');
     await open.click('button', 'Switch off db1');
-    await open.says('db1 fails');
+    await open.waitForText('db1 fails');
     const event = await open.page.$eval('.event', (element) => element.textContent);
     expect(event).not.toContain('Pacemaker moves');
     expectQuiet(open);
@@ -112,7 +114,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const open = await browser.open(join(browser.folder, 'ten.html'));
     await open.page.setViewport({ width: 1280, height: 720 });
     await open.click('button', 'Fail chk_4 on a');
-    await open.says('chk_4 fails on a');
+    await open.waitForText('chk_4 fails on a');
     const [first = [], second] = await open.page.$$eval('.node', (nodes) =>
       nodes.map((node) =>
         [...node.querySelectorAll('.slot')].map((slot) => slot.getBoundingClientRect().top),
@@ -134,7 +136,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
   it('gives the files that the command beside them writes', async () => {
     const open = await openExample();
     await open.page.select('select', '2.3.4');
-    await open.says('--keepalived=2.3.4');
+    await open.waitForText('--keepalived=2.3.4');
     const session = await open.page.createCDPSession();
     await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: browser.folder });
     await open.click('button', 'Download all files');
@@ -155,13 +157,13 @@ describe.skipIf(!ready)('the page in a browser', () => {
   it('says what a change means as kp2pcm diff does, and leaves the configuration above as it is', async () => {
     const open = await openExample();
     await open.click('button', 'Compare with another configuration');
-    await open.says('No difference.');
+    await open.waitForText('No difference.');
     const changed = textOf('lb2.conf').replace('priority 100', 'priority 200');
     writeFileSync(join(browser.folder, 'new-lb2.conf'), changed);
     await open.click('radio', 'lb2.conf');
     await open.click('radio', 'lb2.conf', 'New');
     await open.type('Text of lb2.conf', changed, 'New');
-    await open.says('VI_WEB is now active on lb2');
+    await open.waitForText('VI_WEB is now active on lb2');
     const lines = await open.page.$$eval('#changes + [role=status] p, .commands', (elements) =>
       elements.flatMap((element) => (element.textContent ?? '').split('\n')),
     );
@@ -177,7 +179,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const open = await browser.open();
     const name = '<img/src=x/onerror=alert(1)>';
     await open.type('Text of keepalived.conf', textOf('lb1.conf').replaceAll('VI_WEB', name));
-    await open.says(name);
+    await open.waitForText(name);
     expect(await open.page.$('img')).toBeNull();
     expectQuiet(open);
   });
@@ -192,7 +194,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     writeFileSync(file, html);
     const open = await browser.open(file);
     const plan = JSON.parse(await kp2pcm('--emit', 'plan', 'lb1.conf', 'lb2.conf'));
-    await open.says(`Migration ${plan.planId}`);
+    await open.waitForText(`Migration ${plan.planId}`);
     expectQuiet(open);
   });
 
@@ -210,7 +212,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     const open = await browser.open();
     await open.page.setViewport({ width: 390, height: 844 });
     await open.click('button', 'Show an example');
-    await open.says('192.0.2.10/24');
+    await open.waitForText('192.0.2.10/24');
     const seen = await open.page.$$eval('h2', (titles) =>
       titles.slice(0, 3).map((title) => title.textContent),
     );
@@ -233,7 +235,7 @@ describe.skipIf(!ready)('the page in a browser', () => {
     ]);
     await open.click('button', 'Fail chk_haproxy on lb1');
     await open.click('button', 'Compare with another configuration');
-    await open.says('No difference.');
+    await open.waitForText('No difference.');
     await open.page.$$eval('details', (folded) => {
       for (const element of folded) element.open = true;
     });

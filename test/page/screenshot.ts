@@ -6,7 +6,7 @@ const open = await browser.open();
 await open.page.setViewport({ width: 1180, height: 706 });
 await open.click('button', 'Show an example');
 await open.click('button', 'Fail chk_haproxy on lb1');
-await open.says('chk_haproxy fails');
+await open.waitForText('chk_haproxy fails');
 // Remove the focus and wait for animations to finish, so that neither shows in the screenshot.
 await open.page.evaluate(() => (document.activeElement as HTMLElement).blur());
 await open.page.mouse.move(0, 0);

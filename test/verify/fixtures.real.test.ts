@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { subjects, translationOf } from '../laws/subjects.ts';
 import { requireTool } from '../require-tool.ts';
 import { playScenarios, someScenarios, subjectOf, unannounced } from './play.ts';
-import { type NamedSubject, tellingSubjects } from './telling-subjects.ts';
+import { type NamedSubject, selectCoveringSubjects } from './telling-subjects.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
@@ -19,7 +19,7 @@ const clusters = subjects
 describe.skipIf(!ready)(
   'the active node in crm_simulate is the one that Keepalived elects, or a message says why not',
   () => {
-    it.each(tellingSubjects(clusters))('%s', async (_name, subject) => {
+    it.each(selectCoveringSubjects(clusters))('%s', async (_name, subject) => {
       const report = await playScenarios(subject, someScenarios(subject, scenariosEach));
       expect(unannounced(report)).toBe('');
       expect(report.compared).toBeGreaterThan(scenariosEach);

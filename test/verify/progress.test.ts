@@ -1,11 +1,15 @@
 import { expect, it } from 'vitest';
-import { progressOn } from '../../src/cli/verify/verify-command.ts';
+import { createProgressReporter } from '../../src/cli/verify/verify-command.ts';
 
 it('estimates the time left on a terminal once it has seen a tenth, and writes nothing elsewhere', () => {
   const shown = (isTTY: boolean) => {
     const lines: string[] = [];
     let seconds = 0;
-    const played = progressOn({ isTTY, write: (line) => lines.push(line) }, 400, () => seconds * 1000);
+    const played = createProgressReporter(
+      { isTTY, write: (line) => lines.push(line) },
+      400,
+      () => seconds * 1000,
+    );
     for (const count of [10, 100, 390]) {
       seconds = count / 20;
       played(count);

@@ -16,22 +16,22 @@ interface Subject {
   readonly words: readonly string[];
 }
 
-function fixtures(): Subject[] {
+function listFixtureSubjects(): Subject[] {
   return cases
     .filter((fixture) => fixture.exitCode === 0 && translationInput(fixture).nodes.length > 1)
     .map(({ name, folder, arguments: words }) => ({ name, cwd: folder, words }));
 }
 
-function folder(path: string): Subject {
+function readFolderSubject(path: string): Subject {
   const words = readdirSync(path).filter((name) => name.endsWith('.conf'));
   return { name: path, cwd: join(process.cwd(), path), words: words.sort() };
 }
 
 const wanted = process.argv.slice(2);
-const known = fixtures();
+const known = listFixtureSubjects();
 const subjects = wanted.flatMap((word) => {
   const found = known.filter(({ name }) => name.startsWith(word));
-  return found.length > 0 ? found : [folder(word)];
+  return found.length > 0 ? found : [readFolderSubject(word)];
 });
 if (wanted.length === 0) subjects.push(...known);
 const { SCENARIOS: scenarios, AGENTS: onlyProfile } = process.env;

@@ -21,8 +21,8 @@ import {
 import {
   hasRuleAbout,
   keepResourcesOf,
+  reduceVipCount,
   withAttributes,
-  withFewerAddresses,
   withNodes,
   withReturned,
 } from '../../verify/simulated-cib.ts';
@@ -38,7 +38,7 @@ export type RunProgram = (program: string, words: readonly string[]) => Promise<
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment for the programs that `verify` runs. */
-function programEnvironment(env: Environment): Environment {
+function buildProgramEnvironment(env: Environment): Environment {
   // crm_simulate is installed in sbin, which not every user has in PATH. So each bin directory gets its sbin added.
   const path = (env['PATH'] ?? '/usr/bin:/bin').split(':');
   const beside = path.flatMap((directory) =>
@@ -50,22 +50,22 @@ function programEnvironment(env: Environment): Environment {
 
 /** Only `verify` starts programs: the module is loaded then, under the name that the build does not replace (see build/build.mjs). */
 // biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
-const childProcess = () => import('child_process');
+const importChildProcess = () => import('child_process');
 
 /** Returns a function that runs external programs with the given environment. */
 export function programRunner(env: Environment): RunProgram {
-  const environment = programEnvironment(env);
+  const environment = buildProgramEnvironment(env);
   return async (program, words) => {
-    const { execFile } = await childProcess();
+    const { execFile } = await importChildProcess();
     return new Promise((resolve, reject) => {
-      const done = (error: ExecFileException | null, stdout: string, stderr: string) => {
+      const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
         const Problem = error.code === 'ENOENT' ? ProgramMissing : ProgramFailed;
         const said = stderr || stdout || error.message;
         reject(new Problem(`${program} ${words.join(' ')}: ${said.trim()}`));
       };
       const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024, env: environment } as const;
-      execFile(program, [...words], options, done);
+      execFile(program, [...words], options, handleExit);
     });
   };
 }
@@ -117,7 +117,7 @@ export function cibFor(version: string, cib: string): string {
  */
 export class CrmSimulation implements Scheduler {
   private readonly place: { readonly run: RunProgram; readonly directory: string };
-  private readonly small: ReturnType<typeof withFewerAddresses>;
+  private readonly small: ReturnType<typeof reduceVipCount>;
   private readonly watched: readonly WatchedAttribute[];
   private readonly running: RunningServices;
   private started: Promise<SimulatedState> | undefined;
@@ -129,22 +129,22 @@ export class CrmSimulation implements Scheduler {
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
-    this.small = withFewerAddresses(cib, plan);
+    this.small = reduceVipCount(cib, plan);
     this.watched = watchedAttributes(plan, elections);
     this.running = new RunningServices({ plan, elections });
   }
 
   async start(): Promise<PacemakerState> {
-    this.started ??= this.firstStart();
+    this.started ??= this.simulateFirstStart();
     const { early, ...started } = await this.started;
-    return { ...(await this.withServices(started)), ...(early && { early }) };
+    return { ...(await this.settleServices(started)), ...(early && { early }) };
   }
 
-  private async firstStart(): Promise<SimulatedState> {
+  private async simulateFirstStart(): Promise<SimulatedState> {
     const conditions = this.running.besides(usualConditions, new Map(), 'at once');
     const { plan } = this.small;
     const nodes = plan.nodes.map(({ name }) => name);
-    const begin = async (cib: string) => {
+    const startCluster = async (cib: string) => {
       const silent = new Map(nodes.map((name) => [name, {}]));
       const { placements: early } = await this.simulate(withNodes(cib, silent), plan);
       const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
@@ -152,9 +152,9 @@ export class CrmSimulation implements Scheduler {
     };
     // Turning schema validation off halves the run time. crm_verify has already validated the file.
     const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
-    const { file, placements, early } = await begin(unchecked).catch((error: unknown) => {
+    const { file, placements, early } = await startCluster(unchecked).catch((error: unknown) => {
       if (!(error instanceof ProgramFailed)) throw error;
-      return begin(this.small.cib);
+      return startCluster(this.small.cib);
     });
     const whole = readFileSync(file, 'utf8');
     const parts = splitIntoIndependentParts(plan).map((part) => this.extractPart(part, whole, placements));
@@ -190,20 +190,20 @@ export class CrmSimulation implements Scheduler {
     }
     const from = before as SimulatedState;
     if (event.kind === 'returns') {
-      const early = await this.settled(from, conditions, { quorate, silent: event.node });
-      const state = await this.settled(early, conditions, { quorate, told: [event.node] });
-      return { ...(await this.withServices(state, quorate)), early: early.placements };
+      const early = await this.settleAllParts(from, conditions, { quorate, silent: event.node });
+      const state = await this.settleAllParts(early, conditions, { quorate, told: [event.node] });
+      return { ...(await this.settleServices(state, quorate)), early: early.placements };
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
     const change = flag === undefined ? { told: [event.node] } : { injected: [flag, event.node] };
-    return this.withServices(await this.settled(from, conditions, { quorate, ...change }), quorate);
+    return this.settleServices(await this.settleAllParts(from, conditions, { quorate, ...change }), quorate);
   }
 
   /**
    * Simulates again until the state is stable. Services that move with a group change check results, which can move
    * groups in turn.
    */
-  private async withServices(
+  private async settleServices(
     state: SimulatedState,
     quorate = true,
     left = mostChanges,
@@ -211,10 +211,14 @@ export class CrmSimulation implements Scheduler {
     const changed = left > 0 && this.running.change(state);
     if (!changed) return state;
     const told = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
-    return this.withServices(await this.settled(state, changed, { quorate, told }), quorate, left - 1);
+    return this.settleServices(
+      await this.settleAllParts(state, changed, { quorate, told }),
+      quorate,
+      left - 1,
+    );
   }
 
-  private async settled(
+  private async settleAllParts(
     before: SimulatedState,
     conditions: Conditions,
     change: Change,
@@ -234,19 +238,19 @@ export class CrmSimulation implements Scheduler {
     conditions: Conditions,
     { quorate, injected = [], silent, told = [] }: Change,
   ): Promise<PartState> {
-    const attributes = (node: string) => {
+    const getNodeAttributes = (node: string) => {
       const known = node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
       return attributesOn(known, node, conditions);
     };
     const nodes = part.plan.nodes.map(({ name }) =>
-      conditions.away.has(name) ? 'away' : JSON.stringify(attributes(name)),
+      conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
     );
     const places = [...placements].map(([id, placement]) => `${id} ${placementKey(placement)}`);
     const key = [...nodes, quorate, ...injected, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
-      if (silent !== undefined) cib = withReturned(cib, silent, attributes(silent));
-      for (const node of told) cib = withAttributes(cib, node, attributes(node));
+      if (silent !== undefined) cib = withReturned(cib, silent, getNodeAttributes(silent));
+      for (const node of told) cib = withAttributes(cib, node, getNodeAttributes(node));
       return { ...(await this.simulate(cib, part.plan, injected, quorate)), part };
     };
     const state = part.states.get(key) ?? simulateChange();

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commentXml, isXmlText, quoteXml, valuesAsWords } from '../../../src/quote-xml.ts';
+import { commentXml, escapeSpacesInValues, isXmlText, quoteXml } from '../../../src/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
@@ -24,7 +24,7 @@ function valuesIn(document: string, paths: readonly string[]): string[] {
 const many = fc.array(writable, { minLength: 100, maxLength: 100 });
 
 describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
-  const quoteXmlWord = (text: string) => valuesAsWords(quoteXml(text));
+  const quoteXmlWord = (text: string) => escapeSpacesInValues(quoteXml(text));
 
   it.each([quoteXml, quoteXmlWord])('reads every value as it was: %o', (quote) => {
     fc.assert(
