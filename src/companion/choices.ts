@@ -6,7 +6,7 @@ export const quorumPolicies = ['ignore', 'stop', 'freeze', 'suicide', 'fence', '
 export type QuorumPolicy = (typeof quorumPolicies)[number];
 
 /**
- * Defines a kind of fence device that kp2pcm.yaml can select by a short name.
+ * Defines a kind of fencing device that kp2pcm.yaml can select by a short name.
  * @param needs the required parameters, according to the agent's metadata and manual page. Cloud agents and fence_sbd
  * find their settings themselves.
  * @param presets the parameter values that kp2pcm sets by default
@@ -18,7 +18,7 @@ const defineFenceKind = (
   presets: Readonly<Record<string, string>> = {},
 ) => ({ agent, what, needs, presets });
 
-/** The built-in kinds of fence device. Parameter names follow fence-agents 4.3 and later (`ip`, not `ipaddr`). */
+/** The built-in kinds of fencing device. Parameter names follow fence-agents 4.3 and later (`ip`, not `ipaddr`). */
 export const fenceKinds = {
   ipmi: defineFenceKind('fence_ipmilan', 'IPMI 2.0, also iLO, iDRAC and XCC', ['ip'], { lanplus: '1' }),
   xvm: defineFenceKind('fence_xvm', 'a libvirt virtual machine, through fence_virtd on its host'),

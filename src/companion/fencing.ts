@@ -97,8 +97,8 @@ const levels = entriesShape(nodeName, listShape(level), (node, all): FenceLevels
 
 const settings = mappingShape({
   devices: requiredField(
-    namedObjectsShape(resourceName, withSchemaName('device', 'A fence device', device)),
-    'The fence devices. Each key is a name of your choice.',
+    namedObjectsShape(resourceName, withSchemaName('device', 'A fencing device', device)),
+    'The fencing devices. Each key is a name of your choice.',
   ),
   levels: optionalListField(
     levels,
@@ -106,7 +106,7 @@ const settings = mappingShape({
   ),
 });
 
-/** The shape of the `fencing` key, which is either `none` or a mapping with the fence devices. */
+/** The shape of the `fencing` key, which is either `none` or a mapping with the fencing devices. */
 export const fencing: Shape<CompanionFencing> = chooseShapeByKind<CompanionFencing>({
   scalar: withConversion(enumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
   mapping: withConversion(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({

@@ -106,7 +106,7 @@ function findStartedServices(group: MovingGroup): Mention[] {
 const width = 100;
 
 /**
- * Generates a draft of kp2pcm.yaml. The draft sets the node addresses if they are known. Fence devices and the services
+ * Generates a draft of kp2pcm.yaml. The draft sets the node addresses if they are known. Fencing devices and the services
  * found in scripts are suggested in commented-out lines, so the unedited draft does not change the translation.
  * @param settings the cluster settings of the plan, which are suggested unchanged; absent if there is no plan
  */
@@ -181,7 +181,7 @@ function draftFencingSection({ nodes }: FailoverCluster): string[] {
   ]);
   return [
     ...formatExplanation(
-      'Fence devices, which isolate a node that stops responding. Keepalived has no fencing, but fencing is required if the nodes share disks. The other kinds of device are xvm, virsh, vmware, aws, azure, gce, sbd. If you decide against fencing, write "fencing: none".',
+      'Fencing devices, which isolate a node that stops responding. Keepalived has no fencing, but fencing is required if the nodes share disks. The other kinds of device are xvm, virsh, vmware, aws, azure, gce, sbd. If you decide against fencing, write "fencing: none".',
     ),
     ...formatSuggestion(['fencing:', '  devices:', ...devices]),
   ];

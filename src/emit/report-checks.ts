@@ -16,7 +16,7 @@ const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => 
   'ocf:kp2pcm:track-file': ({ file = '' }) => `the number in ${file}`,
   'ocf:kp2pcm:track-process': ({ process = '', quorum, quorum_max: most }) =>
     [
-      `processes ${process}`,
+      `processes named ${process}`,
       ...(quorum ? [`at least ${quorum}`] : []),
       ...(most ? [`at most ${most}`] : []),
     ].join(', '),

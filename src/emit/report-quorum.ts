@@ -74,7 +74,7 @@ function explainStopPolicy(
   const majority = majorityOf(nodeCount);
   if (nodeCount === 2)
     return fencing === 'devices'
-      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fence device decides this race. With Keepalived, both nodes held the VIPs.'
+      ? 'If the nodes lose contact, both keep quorum (two_node), and each tries to fence the other. The node that fences first keeps running and holds the VIPs. A delay on a fencing device decides this race. With Keepalived, both nodes held the VIPs.'
       : `If the nodes lose contact, both keep quorum (two_node). Without fencing, both activate all VIPs (split brain)${comparison}.`;
   const halves =
     nodeCount % 2 === 0 ? ' If the cluster splits into two equal halves, all VIPs are down.' : '';

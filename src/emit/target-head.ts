@@ -35,7 +35,7 @@ function mountsDisk(group: string, plan: PlanBody): boolean {
 const width = 100;
 
 const fencingLine =
-  'FENCING IS OFF: no fence device is configured, because Keepalived had none. A node that stops responding is considered failed. A VIP that cannot be stopped is not moved to another node.';
+  'FENCING IS OFF: no fencing device is configured, because Keepalived had none. A node that stops responding is considered failed. A VIP that cannot be stopped is not moved to another node.';
 
 /** Returns the lines of the header comment for the output of `--emit pcs`, `cib`, `crmsh` and `ansible`. */
 export function renderHeaderComment(

@@ -48,7 +48,7 @@ export interface Operation {
 export interface Primitive extends PlanElement {
   readonly kind: 'primitive';
   /**
-   * The resource agent, such as `ocf:heartbeat:IPaddr2` or `systemd:haproxy`. A fence device has the class `stonith`.
+   * The resource agent, such as `ocf:heartbeat:IPaddr2` or `systemd:haproxy`. A fencing device has the class `stonith`.
    */
   readonly agent: string;
   readonly attributes: Readonly<Record<string, string>>;
