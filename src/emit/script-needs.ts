@@ -4,7 +4,9 @@ import { contentsOf } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
 import { type CommandWord, nodeWords } from './command-words.ts';
 
-/** Programs that an agent needs, and packages besides those of every cluster: of Debian 12 and 13, and of Fedora and its relatives. */
+/**
+ * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
+ */
 interface Requirement {
   readonly programs: readonly string[];
   readonly debian?: string;
@@ -13,7 +15,7 @@ interface Requirement {
 
 const requirements: Readonly<Record<string, Requirement>> = {
   'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
-  // Without them it reports itself as not installed.
+  // Without arping and bc, ethmonitor reports that it is not installed.
   'ocf:heartbeat:ethmonitor': {
     programs: ['arping', 'bc'],
     debian: 'iputils-arping bc',
@@ -34,7 +36,9 @@ const requirements: Readonly<Record<string, Requirement>> = {
   'stonith:fence_xvm': { programs: ['fence_xvm'], debian: 'fence-virt', fedora: 'fence-virt' },
 };
 
-/** fence-agents-all leaves them out in one release or another. */
+/**
+ * Matches the fence agents that need their own package, because some releases of fence-agents-all do not include them.
+ */
 const packagedAlone = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
 
 function requirementOf(agent: string): Requirement {
@@ -42,11 +46,13 @@ function requirementOf(agent: string): Requirement {
   const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
   const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
   const known = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
-  // Those of kp2pcm are installed by migrate.sh.
+  // An OCF agent must itself be installed on the nodes, unless it is a kp2pcm agent, which migrate.sh installs.
   return /^ocf:(?!kp2pcm:)/.test(agent) ? { ...known, programs: [agent, ...known.programs] } : known;
 }
 
-/** What the nodes must have for these agents, as calls of functions that templates/scripts/plan.sh has. */
+/**
+ * Lists the programs and packages that the given agents need, as calls of shell functions in templates/scripts/plan.sh.
+ */
 export function requiredBy(agents: readonly string[]): string[][] {
   const all = [...new Set(agents)].sort().map(requirementOf);
   const packages = (system: 'debian' | 'fedora') =>
@@ -61,7 +67,10 @@ export function requiredBy(agents: readonly string[]): string[][] {
   );
 }
 
-/** What the places of groups depend on: attributes that agents set, and services that run on several nodes. */
+/**
+ * Lists the node attributes and cloned services on which the placement of the groups depends, as calls of a shell
+ * function in templates/scripts/plan.sh.
+ */
 export function watchedBy(plan: Plan): string[][] {
   const { setting, clones } = contentsOf(plan);
   const attributes = plan.constraints.flatMap((rule) => {
@@ -84,7 +93,10 @@ export function watchedBy(plan: Plan): string[][] {
   });
 }
 
-/** The value that speaks against a node. Agents set 0 and 1, or the score itself. */
+/**
+ * Returns the attribute value that counts against a node in a location rule. An agent sets either 0 and 1, or the score
+ * itself.
+ */
 function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const compared = rule.operation === 'lt' ? '0' : rule.value;
@@ -92,7 +104,9 @@ function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string 
   return compared === '0' ? '1' : '0';
 }
 
-/** Groups that a node takes back only some time after it has returned, with the longest delay of their nodes. */
+/**
+ * Lists the groups that have a preempt_delay, each with the longest delay of any node, as calls of a shell function.
+ */
 function returnDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
     const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
@@ -103,7 +117,10 @@ function returnDelays(plan: Plan): string[][] {
   });
 }
 
-/** What the scripts must know of the nodes besides the commands, as calls of functions that templates/scripts/plan.sh has. */
+/**
+ * Lists the facts that the scripts need in addition to the pcs commands, as calls of shell functions in
+ * templates/scripts/plan.sh.
+ */
 export function needsOf(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = contentsOf(plan);

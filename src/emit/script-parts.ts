@@ -5,7 +5,10 @@ import type { Plan } from '../plan/plan.ts';
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
 
-/** A file of templates/scripts, the scripts that have it, and when: always, if nothing is said. */
+/**
+ * A file in templates/scripts and the scripts that include it. If `when` is set, the file is included only for plans
+ * that satisfy it.
+ */
 interface Part {
   readonly name: PartName;
   readonly in: readonly ScriptName[];
@@ -20,25 +23,31 @@ const checking: readonly ScriptName[] = ['migrate.sh', 'check.sh'];
 const usesAgent = (pattern: RegExp) => (plan: Plan) =>
   contentsOf(plan).primitives.some(({ agent }) => pattern.test(agent));
 
-/** True if Keepalived starts any program, also one that the cluster replaces or drops. */
+/** True if Keepalived runs any user script, even one that the migration replaces or drops. */
 const hasScripts = ({ scripts = [], fates }: Plan) =>
   scripts.length > 0 ||
   fates.some(({ path }) => /\/(?:\w*script|notify\w*|misc_path|quorum_(?:up|down))$/.test(path));
 
-/** True if Keepalived has notify scripts that the cluster runs, or that a service of the cluster replaces. */
+/** True if Keepalived has notify scripts that the cluster runs, or that a managed service replaces. */
 const hasNotifyScripts = (plan: Plan) =>
   plan.fates.some(({ rule }) => rule === 'covered-script') ||
   contentsOf(plan).primitives.some(
     ({ agent, origin }) => agent === 'ocf:kp2pcm:notify' || origin.rule === 'notified-service',
   );
 
-/** Each start of pcs takes about half a second. For a few commands that is not worth a program that saves it. */
+/**
+ * True if the plan has enough commands to justify the helper that runs them in one pcs process. Each start of pcs takes
+ * about half a second.
+ */
 const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
 const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
 
-/** In the order in which they stand in a script. A part that adds to a hook stands after the parts that set it. */
+/**
+ * The script parts, in the order in which they appear in a script. A part that adds to a hook must come after the parts
+ * that set that hook.
+ */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
   { name: 'nodes', in: all },
@@ -135,7 +144,7 @@ const parts: readonly Part[] = [
   },
 ];
 
-/** The names of the parts that a script of this plan has, in their order. */
+/** Returns the names of the parts that a script needs for the given plan, in order. */
 export function partsOf(plan: Plan, script: ScriptName): PartName[] {
   return parts
     .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))

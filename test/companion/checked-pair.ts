@@ -8,7 +8,7 @@ export const scripts =
 
 export const tracks = (...entries: readonly string[]) => `track_script {\n${entries.join('\n')}\n}`;
 
-/** Two instances that track both checks; each node is the better one for one of them. */
+/** Returns a configuration with two instances that track both checks. Each instance prefers a different node. */
 export const usual = ([first, second]: readonly [number, number], more = '') =>
   scripts +
   vrrpInstance({ id: 1, priority: first, lines: [tracks('ha', 'ng'), more] }) +
@@ -20,7 +20,7 @@ export const inputOf = (text: (priorities: readonly [number, number]) => string)
   files: memoryTree({ 'lb1.conf': text([150, 100]), 'lb2.conf': text([100, 150]) }),
 });
 
-/** The services that init proposes, taken up as they stand. */
+/** Returns the `services` section that `kp2pcm init` suggests, with the comment signs removed. */
 export function proposed(input: ReturnType<typeof inputOf>): string {
   const text = initCompanion(input).text ?? '';
   return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');

@@ -1,6 +1,6 @@
 import { type Companion, readCompanion } from '../../src/companion/companion.ts';
 
-/** A kp2pcm.yaml without errors. */
+/** Parses the text of a kp2pcm.yaml that is expected to have no errors. */
 export function companionOf(text: string): Companion {
   const { value, diagnostics } = readCompanion(text, 'kp2pcm.yaml');
   if (!value) throw new Error(JSON.stringify(diagnostics));

@@ -1,4 +1,4 @@
-/** A settings file with all keys. */
+/** The text of a kp2pcm.yaml that uses every key. */
 export const fullCompanion = {
   cluster: { name: 'web', token: '1500ms', quorum: 'stop' },
   nodes: {

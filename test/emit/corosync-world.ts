@@ -5,14 +5,14 @@ import { StubWorld } from './stub-world.ts';
 
 interface Corosync {
   readonly name: string;
-  /** Those in its corosync.conf; the plan's if not said otherwise. */
+  /** The nodes listed in corosync.conf. The default is the nodes of the plan. */
   readonly members?: readonly string[];
   readonly token?: number;
-  /** What pcs generates for each cluster. */
+  /** The content of Corosync's authkey file, which pcs generates for each cluster. */
   readonly key?: string;
 }
 
-/** A world in which each node has a corosync.conf of its own, or none. */
+/** Simulated nodes, each of which may have its own corosync.conf. */
 export class CorosyncWorld extends StubWorld {
   private readonly names: readonly string[];
 
@@ -24,7 +24,10 @@ export class CorosyncWorld extends StubWorld {
     this.lay('authorized', '');
   }
 
-  /** Puts the files of a cluster on nodes, as pcs would; into another folder for a hook to put in place. */
+  /**
+   * Writes corosync.conf and authkey for the given nodes, as pcs would. A test can name another folder, from which a
+   * hook copies the files later.
+   */
   layCluster({ name, members = this.names, token, key = name }: Corosync, on = members, folder = 'corosync') {
     const nodes = members.map((node) => `  node {\n    ring0_addr: ${node}\n    name: ${node}\n  }\n`);
     const link = '    interface {\n        linknumber: 0\n        knet_ping_interval: 200\n    }\n';
@@ -39,7 +42,7 @@ export class CorosyncWorld extends StubWorld {
     }
   }
 
-  /** The commands of pcs that change a cluster, each with the node that it ran on. */
+  /** Lists the recorded `pcs cluster` commands that change the cluster, each with the node on which it ran. */
   clusterCommands(): string[] {
     return this.calls('pcs')
       .filter(({ words }) => words[0] === 'cluster' && words[1] !== 'cib')

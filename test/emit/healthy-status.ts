@@ -1,7 +1,10 @@
 import { watchedBy } from '../../src/emit/script-needs.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
-/** What crm_mon says when every address runs on one node, with a service in each group, and all is well. */
+/**
+ * Returns the XML status of crm_mon for a healthy cluster in which all VIPs, and one service per group, run on the
+ * given node.
+ */
 export function healthy(plan: Plan, node: string): string {
   const members = plan.nodes.map(({ name }) => `<node name="${name}" id="1" online="true" standby="false"/>`);
   const running = plan.instances.flatMap(({ group, addresses }) => [
@@ -11,7 +14,7 @@ export function healthy(plan: Plan, node: string): string {
     ),
     '</group>',
   ]);
-  // No check fails.
+  // The node attributes are set so that every health check succeeds.
   const values = watchedBy(plan).map(
     ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>`,
   );

@@ -22,9 +22,12 @@ import { CorosyncWorld } from './corosync-world.ts';
 
 const rules = readFileSync(new URL('rules.sh', import.meta.url), 'utf8');
 
-/** Nodes with a state: what the scripts do there has its effect, and Keepalived and Pacemaker answer it (rules.sh). */
+/**
+ * Simulated nodes that keep state. Commands of the scripts change that state, and rules.sh simulates how Keepalived and
+ * Pacemaker react.
+ */
 export class ReactingWorld extends CorosyncWorld {
-  /** Keepalived runs everywhere, and each address is on its best node. */
+  /** Sets up nodes on which Keepalived is running, with each VIP on its preferred node. */
   constructor(plan: Plan) {
     super(plan);
     const nodes = plan.nodes.map(({ name }) => name);
@@ -51,7 +54,7 @@ export class ReactingWorld extends CorosyncWorld {
     this.lay('groups-without-vip', others.map(({ id }) => `${id}\n`).join(''));
     this.lay('addresses', '');
     this.lay('asleep/status', 'State:\tT (stopped)\n');
-    // No check fails.
+    // The node attributes are set so that every health check succeeds.
     const values = watchedBy(plan).map(
       ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
     );
@@ -66,20 +69,20 @@ export class ReactingWorld extends CorosyncWorld {
     this.lay('calls', '');
   }
 
-  /** From now on the scripts are those of another plan for the same nodes. */
+  /** Replaces the scripts with those of another plan for the same nodes. */
   laySecondPlan(next: Plan): void {
     this.layScripts(next);
     this.lay('planned-next', plannedLines(next));
     this.lay('planned-cib', cibXml(next));
   }
 
-  /** The nodes that have an address on an interface of their own. */
+  /** Lists the nodes that hold a VIP on an interface other than lo. */
   holders(address: string): string[] {
     const lines = (this.read('addresses') ?? '').split('\n').map((line) => line.split(' '));
     return lines.flatMap(([node = '', held, place]) => (held === address && place !== 'lo' ? [node] : []));
   }
 
-  /** Addresses of the plan. */
+  /** The VIPs of the plan. */
   get addresses(): string[] {
     return (this.read('planned') ?? '')
       .trim()
@@ -87,7 +90,9 @@ export class ReactingWorld extends CorosyncWorld {
       .map((line) => line.split(' ')[0] ?? '');
   }
 
-  /** Which of the two runs, or starts at boot, and where: `lb1-keepalived`. */
+  /**
+   * Lists the Keepalived and Pacemaker units that are running (`on`) or enabled (`boot`), in the form `lb1-keepalived`.
+   */
   units(which: 'on' | 'boot'): string[] {
     const names = readdirSync(join(this.folder, which)).sort();
     return names.filter(
@@ -99,7 +104,7 @@ export class ReactingWorld extends CorosyncWorld {
     return Boolean(this.read('primitives')) && /^true/.test(this.read('maintenance-mode') ?? '');
   }
 
-  /** The same nodes once more. */
+  /** Returns an independent copy of the simulated nodes in their current state. */
   copy(): ReactingWorld {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-nodes-'));
     execFileSync('cp', ['-a', '-T', this.folder, folder]);
@@ -108,7 +113,7 @@ export class ReactingWorld extends CorosyncWorld {
     return Object.assign(world, this, { folder });
   }
 
-  /** The same for two worlds in which a script does the same. */
+  /** A hash of the simulated state. A script behaves the same way in two worlds with the same hash. */
   get state(): string {
     const hash = createHash('sha256');
     for (const name of readdirSync(this.folder, { recursive: true, encoding: 'utf8' }).sort()) {
@@ -120,13 +125,13 @@ export class ReactingWorld extends CorosyncWorld {
     return hash.digest('hex');
   }
 
-  /** From now on nothing goes wrong any more. */
+  /** Removes the injected fault, so that later commands succeed. */
   endFault(): void {
     for (const name of ['fault', 'fault-before', 'turns', 'main', 'work/full'])
       rmSync(join(this.folder, name), { force: true });
   }
 
-  /** The notes get a disk of their own, which can be full. */
+  /** Moves the state files to a small tmpfs, so that a test can fill up their disk. */
   limitNotes(): void {
     const work = join(this.folder, 'work');
     const saved = `${work}-saved`;
@@ -143,19 +148,19 @@ export class ReactingWorld extends CorosyncWorld {
 
   override remove(): void {
     spawnSync('umount', ['--quiet', join(this.folder, 'work')], { stdio: 'ignore' });
-    // Those of the first one, for all copies.
+    // All copies of a world share the answers directory of the original.
     rmSync(`${this.folder}-answers`, { recursive: true, force: true });
     super.remove();
   }
 }
 
-/** As the kernel prints it. */
+/** Formats an IP address as the kernel prints it. */
 function shown(text: string): string {
   const address = parseIpAddress(text);
   return address ? formatIpAddress(address.family, address.value) : text;
 }
 
-/** A line for each address, the best node first; those of a resource stand together. */
+/** Returns one line for each VIP, with its nodes in order of preference. VIPs of the same resource are adjacent. */
 function plannedLines({ instances, constraints }: Plan): string {
   const lines = instances.flatMap(({ group, addresses }) => {
     const scores = constraints.flatMap((constraint) =>

@@ -50,14 +50,14 @@ interface SampleAddress {
   readonly ip: string;
   readonly prefix: number;
   readonly extra?: Record<string, string>;
-  /** The interface on which alone it counts. */
+  /** The only interface on which the scripts search for this VIP. */
   readonly only?: string;
 }
 
 interface SampleInstance {
   readonly name: string;
   readonly addresses: readonly SampleAddress[];
-  /** Score by node; null for a node that never holds it. */
+  /** The score of each node, or null for a node that may not hold the VIPs. */
   readonly scores: Readonly<Record<string, number | null>>;
   readonly stickiness?: number;
   readonly interface?: string;
@@ -96,7 +96,7 @@ function resourcesOf({ name, addresses, stickiness, interface: nic = 'eth0' }: S
     ({ ip, prefix, extra, only }, index): Primitive => ({
       kind: 'primitive',
       id: `${name}_ip${index + 1}`,
-      // pcs takes a value of IPaddr2's only once.
+      // pcs rejects two IPaddr2 resources with the same IP address, so such a VIP uses kp2pcm's agent.
       agent: only === undefined ? 'ocf:heartbeat:IPaddr2' : 'ocf:kp2pcm:address',
       attributes: { ip, cidr_netmask: `${prefix}`, nic: only ?? nic, ...extra },
       operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
@@ -188,7 +188,7 @@ const named = (name: string, address?: string): PlanNode => ({
   file: `${name}.conf`,
 });
 
-/** A check as a clone that sets an attribute, and the rules that read it. */
+/** Builds a health check: a clone that sets a node attribute, and the location rules that read the attribute. */
 function trackOf(
   id: string,
   attribute: string,
@@ -483,7 +483,7 @@ const serviceOf = (id: string): Resource[] => [
   },
 ];
 
-/** A service on every node that the addresses prefer, one that they need, and a program that is notified of it. */
+/** A plan with one cloned service that the VIPs prefer, one that they require, and an alert program. */
 const related = planOf({
   nodes: [named('lb1'), named('lb2')],
   instances: [
@@ -536,7 +536,7 @@ const related = planOf({
   },
 });
 
-/** Everything that a configuration can put into a string, and that a shell would act on. */
+/** Text with every character that a configuration can contain and that a shell would interpret. */
 export const hostileTexts = [
   `it's "quoted"`,
   '$(touch /tmp/kp2pcm-injected)',
@@ -582,7 +582,7 @@ const hostile = planOf({
   },
 });
 
-/** Plans as the rules might make them, one for each situation that the scripts treat in its own way. */
+/** Hand-built sample plans, one for each situation that the scripts handle differently. */
 export const samplePlans: Readonly<Record<string, Plan>> = {
   pair,
   'three nodes': threeNodes,

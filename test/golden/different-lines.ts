@@ -2,12 +2,15 @@ import { structuredPatch } from 'diff';
 
 type Bundle = ReadonlyMap<string, string>;
 
-/** What a script has before the parts that are the same for every plan. */
+/** Returns the first page of a script, which is the text above the parts that are the same for every plan. */
 export function pageOf(script: string): string {
   return script.replace(/\n# Below this line[\s\S]*/, '');
 }
 
-/** The same of migrate.sh, without what the short form has (commands, texts of files, times) and the plan's id. */
+/**
+ * Returns the first page of migrate.sh without the plan ID, and without the commands, file contents and timers that
+ * expected.txt already shows.
+ */
 function shortPageOf(bundle: Bundle): string {
   return pageOf(bundle.get('migrate.sh') ?? '')
     .replace(/^(?:PLAN_ID|TOKEN|TAKEOVER)=.*\n/gm, '')
@@ -15,7 +18,10 @@ function shortPageOf(bundle: Bundle): string {
     .replace(/^(?:plan|cluster)\(\) \{\n[\s\S]*?^\}\n/gm, '');
 }
 
-/** What the page has otherwise than the sample's. `withHead`: also what only comments say. */
+/**
+ * Returns the lines of a first page that differ from the sample's page. Comments are included only if `withHead` is
+ * true.
+ */
 export function differentLines(sample: Bundle, bundle: Bundle, withHead: boolean): string {
   const { hunks } = structuredPatch('', '', shortPageOf(sample), shortPageOf(bundle), '', '', { context: 0 });
   const changed = hunks

@@ -12,11 +12,13 @@ import { sentencesOf, wordingOf } from './wording.ts';
 interface Run {
   readonly diagnostics: readonly Diagnostic[];
   readonly plan?: Plan;
-  /** The bundle, by name. */
+  /** The contents of the output files, by file name. */
   readonly files: ReadonlyMap<string, string>;
 }
 
-/** Runs `kp2pcm -o FOLDER` as a user would; from elsewhere, which must show nowhere. */
+/**
+ * Runs `kp2pcm -o FOLDER` on a fixture. The working directory is an unrelated one, which must not appear in any output.
+ */
 async function run(fixture: FixtureCase): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-golden-'));
   try {
@@ -25,7 +27,7 @@ async function run(fixture: FixtureCase): Promise<Run> {
     if (result.exitCode !== fixture.exitCode || result.stdout !== '')
       throw new Error(`${fixture.name} ends with ${result.exitCode}: ${result.stdout}${result.stderr}`);
     const names = existsSync(bundle) ? readdirSync(bundle) : [];
-    // The checksum changes with every change of a template.
+    // The checksum of the script code is masked, because it changes whenever a template changes.
     const read = (name: string): string =>
       readFileSync(join(bundle, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
     const files = new Map(names.map((name) => [name, read(name)]));
@@ -37,7 +39,7 @@ async function run(fixture: FixtureCase): Promise<Run> {
   }
 }
 
-/** What `npm run golden` writes, by its path in fixtures. */
+/** Returns the contents of the files that `npm run golden` writes, by their paths below fixtures/. */
 export async function expectedFiles(): Promise<Map<string, string>> {
   const runs = new Map<string, Run>();
   for (const fixture of cases) runs.set(fixture.name, await run(fixture));
@@ -60,7 +62,9 @@ export async function expectedFiles(): Promise<Map<string, string>> {
   return expected;
 }
 
-/** Names that look like plain words in a sentence. */
+/**
+ * Collects the node and resource names of the plans, so that they are not mistaken for ordinary words of a sentence.
+ */
 function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
   const ids = plans.flatMap(({ resources }) =>
     resources.map(({ id }) => id.replace(/^[a-z]+-|-clone$/g, '')),
@@ -68,7 +72,7 @@ function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
   return new Set([...ids, ...plans.flatMap(({ nodes }) => nodes.map(({ name }) => name))]);
 }
 
-/** Every message with other words than those before it, in full. */
+/** Renders fixtures/messages.txt, which shows each distinct wording of a message once, in full. */
 function messages(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): string {
   const seen = new Map<string, string>();
   for (const [name, { diagnostics }] of runs)
@@ -81,7 +85,10 @@ function messages(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): s
   return `${byCode.map(([, text]) => text).join('\n\n')}\n`;
 }
 
-/** The sentences of plans and reports that are not kept as whole files, each at its first case. */
+/**
+ * Renders fixtures/sentences.txt. It lists each sentence of a plan or report that no other expected file shows, under
+ * the first fixture that has it.
+ */
 function sentences(
   runs: ReadonlyMap<string, Run>,
   names: ReadonlySet<string>,

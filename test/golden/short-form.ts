@@ -3,7 +3,7 @@ import type { Plan, PlanFile } from '../../src/plan/plan.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 import { agentText } from '../../templates/agents/index.ts';
 
-/** What every plan has is left out, and the rest said in fewer words. A command of which nothing stays is not shown. */
+/** Replacements that shorten a command by removing what every plan has. A command that becomes empty is not shown. */
 const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs (host auth|cluster start|cluster enable) .*/, ''],
   [
@@ -13,7 +13,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/^pcs property set --force transition-delay=100ms$/, ''],
   [/ dc-deadtime=3s/, ''],
   [/^pcs property set stonith-enabled=false no-quorum-policy=ignore$/, ''],
-  // The attribute of a link is also in the rule for checks that have not reported.
+  // Link monitors can be omitted, because their attribute also appears in the rule for checks that have not reported.
   [
     /^pcs resource create interface-(\S+) (?:ocf:kp2pcm:track interface=\1 name=kp_interface_\S+ op monitor interval=30s timeout=20s meta failure-timeout=60s|ocf:heartbeat:ethmonitor interface=\1 name=ethmonitor_\S+ link_status_only=true repeat_count=1 op monitor interval=3s timeout=20s) clone$/,
     '',
@@ -23,7 +23,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
     '',
   ],
   [/ or not_defined /g, ' '],
-  // A law holds that every primitive is in a group or a clone.
+  // Clone commands can be omitted, because test/laws checks that every primitive is in a group or a clone.
   [/^pcs resource clone \S+ meta interleave=true$/, ''],
   [/ clone$/, ''],
   [/^pcs resource meta \S+ resource-stickiness=0 migration-threshold=3 failure-timeout=60s$/, ''],
@@ -31,7 +31,7 @@ const shorter: readonly (readonly [RegExp, string])[] = [
   [/ ocf:kp2pcm:vip (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
   [/ op monitor interval=(?:10|30)s timeout=20s$/, ''],
   [/^(pcs constraint .*) id=\S+( constraint-id=\S+)?/, '$1'],
-  // What pcs has no words for, or is too slow for.
+  // These patterns shorten the XML of cibadmin commands, which are used where pcs lacks the syntax or is too slow.
   [/^cibadmin .* --xml-text '(?:<resources>\n)?/, ''],
   [/<operations>.*?<\/operations>|\n<\/resources>/g, ''],
   [/<instance_attributes id="\S+-on-node-.*? operation="eq" value="(.*?)"\/><\/rule>/, ' on $1:'],
@@ -49,14 +49,17 @@ function shortCommand(argv: readonly string[]): string {
   return shorter.reduce((text, [from, to]) => text.replace(from, to), words.join(' '));
 }
 
-/** Lines that say the same of several places or nodes are one. */
+/** Merges lines that have the same text into one line that lists all of their locations or nodes. */
 function joined(lines: readonly (readonly [string, string])[]): string[] {
   const places = new Map<string, Set<string>>();
   for (const [text, place] of lines) places.set(text, (places.get(text) ?? new Set()).add(place));
   return [...places].map(([text, all]) => [text, [...all].join(', ')].filter(Boolean).join('  '));
 }
 
-/** Which messages there are, without their words; the one of a cluster without fencing comes with nearly every plan. */
+/**
+ * Lists the code, severity and locations of each message. KP303 (no fencing) is omitted, because almost every plan has
+ * it.
+ */
 function messageLines(diagnostics: readonly Diagnostic[]): string[] {
   const shown = diagnostics.filter(({ code }) => code !== 'KP303');
   return joined(
@@ -71,7 +74,9 @@ function fateLines({ fates }: Plan): string[] {
   return joined(shown.map(({ fate, path, file, line }) => [`${fate} ${path}`, `${file}:${line}`]));
 }
 
-/** The files that were written for this plan: of those of one path each line once. */
+/**
+ * Lists the plan-specific files with their contents. If several nodes get the same path, a repeated line is shown once.
+ */
 function fileLines(files: readonly PlanFile[]): string[] {
   const shipped: readonly string[] = Object.values(agentText);
   const seen = new Set<string>();
@@ -84,13 +89,16 @@ function fileLines(files: readonly PlanFile[]): string[] {
     });
 }
 
-/** How long failover takes, with Keepalived and with Pacemaker. */
+/** Formats the failover times with Pacemaker and with Keepalived. */
 function failoverLine({ cluster, instances }: Plan): string {
   const before = instances.map(({ group, failoverMs }) => `${group} ${failoverMs}`);
   return `failover ${cluster.failoverMs} ms  before: ${before.join(', ')}`;
 }
 
-/** What is particular to a translation, in a few lines: messages, directives with a loss, commands, files. */
+/**
+ * Summarises a translation for expected.txt: its messages, its directives that lose behaviour, its commands and its
+ * files.
+ */
 export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undefined): string {
   const parts = [messageLines(diagnostics)];
   if (plan)
@@ -108,7 +116,7 @@ export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undef
           `${check} could be ${agent} ${host}`.trim(),
         ),
         ...plan.manualSteps
-          // The messages KP303 and KP224 stand for these steps.
+          // These two manual steps are omitted, because the messages KP303 and KP224 already represent them.
           .filter(({ title }) => !/^(?:Decide on fencing|Give Corosync a link)/.test(title))
           .map(({ title, when }) => `${when}: ${title}`),
       ],

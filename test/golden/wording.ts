@@ -1,15 +1,18 @@
-/** Plain words, as sentences have them; not names of nodes, resources, files and options, and not those of a shell. */
+/** Matches an ordinary word of a sentence, but not a shell keyword or the name of a node, resource, file or option. */
 const plainWord = /^(?!(?:fi|do|done|return|continue);?$)[(*]*[A-Z]?[a-z]+(?:[-'’][a-z]+)*[).,:;!?*]*$/;
 const quoted = /“[^”]*”|`[^`]*`|"[^"]*"|'[^']*'(?![a-z])/g;
 
 interface WordingOptions {
-  /** Plain words that do not count, since they are names. */
+  /** Names that look like ordinary words and must be ignored. */
   readonly names?: ReadonlySet<string>;
-  /** How many words make a sentence. */
+  /** The minimum number of words that a text needs to count as a sentence. */
   readonly least?: number;
 }
 
-/** What a text has in common with those that say the same of another configuration. Empty: it is no sentence. */
+/**
+ * Reduces a text to its ordinary words, so that the same sentence about different configurations compares equal.
+ * Returns '' if the text is not a sentence.
+ */
 export function wordingOf(text: string, { names, least = 0 }: WordingOptions = {}): string {
   const words = text
     .replace(quoted, '#')
@@ -21,7 +24,7 @@ export function wordingOf(text: string, { names, least = 0 }: WordingOptions = {
 const jsonLine = /^\s*"(\w+)": "?(.*?)"?,?$/;
 const proseOfJson = ['why', 'reason', 'wayOut', 'title', 'instruction'];
 
-/** The sentences of a text: of a report, of comments in a script, of a plan. Cells of a table are sentences of their own. */
+/** Splits a report, script or plan into sentences. Each table cell counts as a separate sentence. */
 export function sentencesOf(text: string): string[] {
   return text
     .split('\n')

@@ -2,7 +2,7 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { translate } from '../../../src/translate.ts';
 import { translatedCases, translationInput } from '../../fixtures.ts';
 
-/** Every fixture, translated with --plain. */
+/** The result of translating every fixture with --plain. */
 export const plainTranslations = translatedCases.map((fixture) => {
   const input = translationInput(fixture);
   return { name: fixture.name, ...translate({ ...input, options: { ...input.options, plain: true } }) };

@@ -1,6 +1,6 @@
 import type { Event } from './random-chain.ts';
 
-/** Behind the last member of the first group. */
+/** Inserts a resource into the CIB after the last member of the first group. */
 function withMember(cib: string, resource: string): string {
   const [group = ''] = /<group id="[^"]*">[\s\S]*?<\/group>/.exec(cib) ?? [];
   const end = group.lastIndexOf('</primitive>') + '</primitive>'.length;
@@ -24,7 +24,7 @@ function withOtherStandby(cib: string, node: string): string {
   );
 }
 
-/** A configuration after what somebody does with pcs, or after a refresh. */
+/** Returns the CIB after a manual change with pcs, or after a resource refresh. */
 export function changedByHand(cib: string, event: Event, id: string): string {
   switch (event.kind) {
     case 'resource':

@@ -2,7 +2,7 @@ import { addressForms } from '../../../src/plan/contents.ts';
 import type { TranslateOptions, Translation } from '../../../src/translation.ts';
 import { translateNodes } from '../../memory-tree.ts';
 
-/** A cluster's configuration as its administrator thinks of it. */
+/** A simplified model of a cluster's Keepalived configuration, which the random edits change. */
 interface Setup {
   readonly nodes: readonly string[];
   instances: Instance[];
@@ -12,7 +12,7 @@ interface Setup {
 }
 
 interface Instance {
-  /** What it is recognised by here, whatever its name. */
+  /** The virtual router ID. It identifies the instance even after a rename. */
   readonly router: number;
   name: string;
   addresses: { readonly last: number; length: number; interface: string }[];
@@ -22,7 +22,7 @@ interface Instance {
   nopreempt: boolean;
 }
 
-/** What somebody does in the cluster between two plans, or what happens there. */
+/** A manual change or a failure that happens in the cluster between two plans. */
 export type Event =
   | { readonly kind: 'resource' | 'score' | 'value' | 'refresh' }
   | { readonly kind: 'address'; readonly address: string }
@@ -30,14 +30,14 @@ export type Event =
 
 export interface Step {
   readonly setup: Setup;
-  /** What is edited in the configuration since the step before. */
+  /** The names of the edits that were made to the configuration since the previous step. */
   readonly edits: readonly string[];
   readonly event?: Event;
-  /** The run is killed before its nth change with these words: `--patch 2`. */
+  /** If set, migrate.sh is killed before the nth changing command that matches a pattern, such as `--patch 2`. */
   readonly killBefore?: string;
 }
 
-/** The same numbers for the same seed. */
+/** A pseudo-random number generator that returns the same sequence for the same seed. */
 class Random {
   private state: number;
 
@@ -60,13 +60,13 @@ class Random {
     return list[this.below(list.length)] as T;
   }
 
-  /** Takes one out. */
+  /** Removes a random item from the list and returns it. */
   take<T>(list: T[]): T {
     return list.splice(this.below(list.length), 1)[0] as T;
   }
 }
 
-/** So few that what somebody has added by hand is in a later plan now and then. */
+/** The last octets of the VIPs. There are few, so that a manually added VIP sometimes appears in a later plan too. */
 const lastNumbers = Array.from({ length: 14 }, (_, index) => index + 10);
 const names = ['VI_1', 'VI_2', 'VI_3', 'VI_WEB', 'VI_WEB-2'];
 
@@ -98,7 +98,7 @@ function newInstance(setup: Setup, random: Random): Instance {
   return instance;
 }
 
-/** An edit changes nothing where it does not fit. */
+/** The possible edits of a configuration, by name. An edit that does not apply changes nothing. */
 const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = {
   rename: (setup, random) => {
     random.pick(setup.instances).name = random.pick(unusedNames(setup));
@@ -176,12 +176,12 @@ function edited(setup: Setup, random: Random): Pick<Step, 'setup' | 'edits'> {
 function randomEvent(setup: Setup, random: Random): Event {
   const kind = random.pick(['resource', 'score', 'value', 'refresh', 'address', 'standby', 'check'] as const);
   if (kind === 'address') return { kind, address: `192.0.2.${random.pick(unusedNumbers(setup))}` };
-  // The last node stays able to run everything.
+  // The last node never fails, so that it can always run all resources.
   if (kind === 'standby' || kind === 'check') return { kind, node: random.pick(setup.nodes.slice(0, -1)) };
   return { kind };
 }
 
-/** The first is the plan of the migration. */
+/** Generates a random sequence of configuration changes. The first step is the initial migration. */
 export function randomChain(seed: number, length: number): Step[] {
   const random = new Random(seed);
   const nodes = random.isOneIn(3) ? ['lb1', 'lb2', 'lb3'] : ['lb1', 'lb2'];
@@ -200,7 +200,7 @@ export function randomChain(seed: number, length: number): Step[] {
   while (steps.length <= length) {
     const [before, last] = [steps.at(-2), steps.at(-1) as Step];
     let next = edited(last.setup, random);
-    // Who continues after an interruption: the same plan, the earlier one, or another.
+    // After an interrupted run, the next step uses the same plan, the previous plan or a new one.
     if (last.killBefore !== undefined && random.isOneIn(3)) next = { setup: last.setup, edits: ['the same'] };
     else if (last.killBefore !== undefined && before && random.isOneIn(2))
       next = { setup: before.setup, edits: ['back'] };

@@ -4,8 +4,8 @@ import type { Constraint, Plan, Resource } from '../../../src/plan/plan.ts';
 import { elementsOf, pairsOf, parseXml, type XmlElement } from '../../xml.ts';
 
 /**
- * Properties, resources with all their operations, and constraints, in a form that does not depend on who wrote them:
- * sorted, without the ids of lists, pairs, operations and expressions.
+ * The properties, resources and constraints of a cluster in a normalised form, so that the results of different tools
+ * can be compared. Lists are sorted, and generated IDs are removed.
  */
 export interface ClusterContent {
   readonly properties: Readonly<Record<string, string>>;
@@ -13,7 +13,7 @@ export interface ClusterContent {
   readonly constraints: readonly unknown[];
   readonly colocations: readonly unknown[];
   readonly orders: readonly unknown[];
-  /** Without ids: crmsh makes its own. */
+  /** The fencing levels without their IDs, because crmsh generates its own. */
   readonly fencingLevels: readonly unknown[];
   readonly alerts: readonly unknown[];
 }
@@ -23,7 +23,7 @@ const byLevel = (a: { node: string; level: string }, b: { node: string; level: s
   `${a.node} ${a.level}` < `${b.node} ${b.level}` ? -1 : 1;
 const byName = (a: { name: string }, b: { name: string }) => (a.name < b.name ? -1 : 1);
 
-/** What the plan says. */
+/** Returns the normalised cluster configuration that a plan describes. */
 export function contentOfPlan(plan: Plan): ClusterContent {
   return {
     properties: Object.fromEntries(plan.properties.map(({ name, value }) => [name, value])),
@@ -71,7 +71,7 @@ function constraintOfPlan(constraint: Constraint) {
   return { id, resource, score: `${score}`, all: 'and', expressions };
 }
 
-/** What a CIB says. */
+/** Returns the normalised cluster configuration that a CIB contains. */
 export function contentOfCib(text: string): ClusterContent {
   const cib = parseXml(text);
   const resources = [
@@ -124,7 +124,9 @@ function relationsOfCib(
   };
 }
 
-/** What is not said has Pacemaker's default; crmsh says all of it. */
+/**
+ * Normalises an ordering constraint. Missing attributes get Pacemaker's defaults, because crmsh writes them all out.
+ */
 function orderOfCib({ id = '', first, then: second, ...rest }: XmlElement['attributes']) {
   const action = rest['first-action'] ?? 'start';
   const secondAction = rest['then-action'] ?? action;
@@ -139,16 +141,16 @@ const idOf = ({ attributes }: XmlElement): string => attributes['id'] ?? '';
 
 function primitiveOfCib(element: XmlElement) {
   const { class: family, provider, type } = element.attributes;
-  // Agents advertise a reload, some only from a release on, and pcs stores it, although the plan does not have it.
+  // Reload operations are ignored. pcs copies them from the agent's metadata, but the plan does not contain them.
   const wanted = elementsOf(element, 'op').filter(({ attributes }) => !reloads.has(attributes['name'] ?? ''));
   const operations = wanted.map((operation) => {
     const { id: _, name = '', interval, ...rest } = operation.attributes;
     return {
       name,
       ...rest,
-      // What the agent receives, such as OCF_CHECK_LEVEL.
+      // These are parameters that the operation passes to the agent, such as OCF_CHECK_LEVEL.
       ...pairsOf(operation, 'instance_attributes'),
-      // crmsh leaves the unit away where nothing is counted.
+      // crmsh omits the unit if the value is zero.
       interval: interval === '0' ? '0s' : interval,
     };
   });
@@ -162,7 +164,7 @@ function primitiveOfCib(element: XmlElement) {
   };
 }
 
-/** Those for all nodes, and those that a rule gives to one. */
+/** Reads the parameters of a resource: those for all nodes, and those that a rule restricts to one node. */
 function parametersOfCib(element: XmlElement) {
   const sets = elementsOf(element, 'instance_attributes');
   const ruled = sets.filter((set) => elementsOf(set, 'rule').length > 0);
@@ -185,7 +187,7 @@ function constraintsOfCib(cib: XmlElement) {
       const [rule] = elementsOf(element, 'rule');
       if (!rule) return { id: idOf(element), resource, node, score };
       const expressions = elementsOf(rule, 'expression').map(({ attributes: { id: _, ...rest } }) => rest);
-      // `and` is the default, which newer versions write down.
+      // `and` is the default operator, and newer versions write it explicitly.
       const all = rule.attributes['boolean-op'] ?? 'and';
       const { score: number, 'score-attribute': scoreAttribute } = rule.attributes;
       const scored = scoreAttribute === undefined ? { score: number } : { scoreAttribute };

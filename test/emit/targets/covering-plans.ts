@@ -5,9 +5,8 @@ import { cover } from '../../cover.ts';
 type NamedPlan = readonly [name: string, plan: Plan];
 
 /**
- * Few and small plans that together have every kind of command of the given ones, so that a new kind brings its own proof:
- * single resources of all of them, put together, and whole plans for what is between resources. With KP2PCM_ALL=yes all
- * plans as they are.
+ * Reduces the given plans to a few small ones that still contain every kind of command, so that a new kind is tested
+ * automatically. With KP2PCM_ALL=yes, all plans are returned unchanged.
  */
 export function coveringPlans(plans: readonly NamedPlan[]): readonly NamedPlan[] {
   if (process.env['KP2PCM_ALL'] === 'yes') return plans;
@@ -27,7 +26,10 @@ const candidateOf = (named: NamedPlan) => ({
   length: named[1].commands.length,
 });
 
-/** As few plans as need be: pcs refuses a second resource of an agent with the same address or the like. */
+/**
+ * Merges single-resource plans into as few plans as possible. Each agent appears once per plan, because pcs may reject
+ * a second resource with the same parameters.
+ */
 function putTogether(singles: readonly NamedPlan[]): NamedPlan[] {
   const made: { plan: Plan; from: Set<string>; taken: Set<string> }[] = [];
   for (const [name, plan] of singles) {
@@ -53,8 +55,8 @@ function withResources(
 }
 
 /**
- * What the commands of the step `configure` differ in but for names and values: their words, each parameter with the agent
- * or keyword that it belongs to, and every character that needs quoting.
+ * Lists the kinds of commands in a plan's `configure` step, ignoring names and values. A kind is a sequence of
+ * keywords, a parameter of an agent, or a character that needs quoting.
  */
 function kindsOf({ nodes, resources, constraints, alerts, commands }: Plan): Set<string> {
   const names = new Set([
@@ -80,7 +82,7 @@ function kindsOf({ nodes, resources, constraints, alerts, commands }: Plan): Set
 }
 
 function shapeOf(word: string, names: ReadonlySet<string>): string {
-  // XML: each tag once, with the names of its attributes.
+  // An XML argument is reduced to its distinct tags with their attribute names.
   if (word.startsWith('<')) return [...new Set(word.replace(/"[^"]*"/g, '').match(/<[^>]*>/g))].join('');
   const [name = ''] = word.split('=', 1);
   const shape = names.has(name)

@@ -14,8 +14,8 @@ const pairs = list(fields({ name: text, value: text }));
 const sets = { type: 'array', items: fields({ attrs: pairs }), minItems: 1, maxItems: 1 };
 
 /**
- * The variables of the role ha_cluster that are used, in the shapes that its README documents (linux-system-roles).
- * A location constraint is for a node or has a rule.
+ * A JSON Schema for the variables of the Ansible role ha_cluster that kp2pcm uses, based on the role's README. A
+ * location constraint has either a node or a rule.
  */
 export const roleVariables = fields(
   {
@@ -75,7 +75,7 @@ export const roleVariables = fields(
           instance_attrs: sets,
           recipients: list(fields({ value: text, id: text, description: text })),
         },
-        // The README calls a description optional, and the tasks of 1.32.1 use it without a default.
+        // The README calls the description optional, but version 1.32.1 of the role fails without it.
         ['id', 'description', 'path'],
       ),
     ),

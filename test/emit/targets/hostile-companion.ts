@@ -23,7 +23,10 @@ export const dummy = { ...web, agent: 'ocf:heartbeat:Dummy' };
 const disk = { device: '/dev/sdx', directory: '/srv', type: 'ext4' };
 const share = { directory: '/srv/a', clients: '*' };
 
-/** Where a text in the settings file becomes a value: the service or device, and where its value ends. */
+/**
+ * The keys of kp2pcm.yaml whose text becomes a value in the cluster. Each entry builds the YAML and names the resulting
+ * parameter.
+ */
 export const places: Readonly<
   Record<
     string,
@@ -76,7 +79,7 @@ export const places: Readonly<
   status: { of: (text) => ({ ...web, nginx: { status: text } }), at: ['', 'attributes', 'status10url'] },
 };
 
-/** Undefined where the reader of the file refuses it. */
+/** Translates a sample pair with the given kp2pcm.yaml. Returns undefined if that file is rejected. */
 export function translated(companion: object): Translation | undefined {
   const { value } = readCompanion(stringify(companion), 'kp2pcm.yaml');
   return value && translateNodes(vrrpPair(), { companion: value });

@@ -7,18 +7,21 @@ import { ownConfiguration } from './own-configuration.ts';
 
 const runCommands = readFileSync(fileURLToPath(new URL('run-commands.py', import.meta.url)), 'utf8');
 
-/** What a row of commands made, and said. */
+/** The result of running a sequence of pcs commands: the CIB and the commands' output. */
 export interface Reached {
   readonly cib: string;
   readonly said: string;
 }
 
-/** pcs asks systemd for each unit, and the services of a fixture are not installed where tests run. */
+/**
+ * Returns --force for a command that creates a systemd resource, because the fixtures' units are not installed on the
+ * test machine.
+ */
 function forced(words: readonly string[]): string[] {
   return words.some((word) => word.startsWith('systemd:')) ? ['--force'] : [];
 }
 
-/** Installs each of the files, and returns what brings back what was there before. */
+/** Installs files, and returns a function that restores the previous state. */
 export function installFiles(
   files: readonly Pick<PlanFile, 'path' | 'content' | 'mode'>[],
   root = '/',
@@ -28,7 +31,7 @@ export function installFiles(
     const target = join(root, path);
     const missing = [dirname(target), target].find((name) => !existsSync(name));
     if (missing === undefined) {
-      // Of another state of the project: a run that was killed leaves its own.
+      // The file may be left over from a killed test run of another commit, so its content is restored afterwards.
       const before = readFileSync(target);
       undo.unshift(() => writeFileSync(target, before));
     } else undo.unshift(() => rmSync(missing, { recursive: true, force: true }));
@@ -41,15 +44,15 @@ export function installFiles(
   };
 }
 
-/** Where Pacemaker's programs are: this machine, or a root of another release. */
+/** A system on which Pacemaker's programs run: either this machine or a chroot with another release. */
 export class Machine {
   private readonly root: string;
-  /** Inside the root. */
+  /** The directory for CIB files, as a path inside the root. */
   private readonly folder: string;
-  /** Some plans have the same commands. */
+  /** A cache of results by command sequence, because several plans have the same commands. */
   private readonly reached = new Map<string, Reached>();
 
-  /** @param directory a directory for CIB files, as the machine sees it */
+  /** @param folder a directory for CIB files, as a path inside the root */
   constructor(folder: string, root = '/') {
     this.root = root;
     this.folder = folder;
@@ -57,7 +60,7 @@ export class Machine {
     writeFileSync(this.outside('run-commands.py'), runCommands);
   }
 
-  /** What a program writes to both streams. Throws with it when the program fails. */
+  /** Runs a program and returns its standard output and standard error. Throws if the program fails. */
   run(argv: readonly string[], input = '', env: Readonly<Record<string, string>> = {}): string {
     const words = this.root === '/' ? argv : ['chroot', this.root, ...argv];
     const [program = '', ...rest] = words;
@@ -68,12 +71,12 @@ export class Machine {
     return stdout + stderr;
   }
 
-  /** Installs what a plan ships, and returns what takes it away again. */
+  /** Installs the files of a plan, and returns a function that removes them again. */
   install(files: readonly PlanFile[]): () => void {
     return installFiles(files, this.root);
   }
 
-  /** The CIB that the plan's commands of the step `configure` make of an empty one, and what pcs says. A row of commands runs once. */
+  /** Runs the plan's `configure` commands on an empty CIB, and returns the resulting CIB and the output of pcs. */
   reachWithPcs(plan: Plan): Reached {
     const commands = ownConfiguration(plan);
     const key = JSON.stringify([plan.nodes.map(({ name }) => name), commands]);
@@ -89,7 +92,7 @@ export class Machine {
     return { cib: this.verified(file), said };
   }
 
-  /** The CIB that crmsh makes of an empty one. */
+  /** Loads a crmsh configuration into an empty CIB and returns the result. */
   reachWithCrmsh(configuration: string): string {
     const file = this.emptyCib();
     writeFileSync(this.outside('configure.crm'), configuration);
@@ -100,14 +103,14 @@ export class Machine {
     return this.verified(file);
   }
 
-  /** The same text, if Pacemaker accepts it. */
+  /** Checks a CIB with crm_verify and returns it unchanged. Throws if Pacemaker rejects it. */
   accept(cib: string): string {
     writeFileSync(this.outside('cib.xml'), cib);
     this.run(['crm_verify', '--xml-file', this.inside('cib.xml')]);
     return cib;
   }
 
-  /** A cluster that knows its nodes, since Corosync does: pcs asks for them when it makes fencing levels. */
+  /** Writes an empty CIB that lists the nodes, because pcs needs them to create fencing levels. */
   private emptyCib(nodes: Plan['nodes'] = []): string {
     const known = nodes.map(({ name }, index) => `<node id="${index + 1}" uname="${name}"/>`).join('');
     const empty = this.run(['cibadmin', '--empty']).replace('<nodes/>', `<nodes>${known}</nodes>`);
@@ -115,7 +118,10 @@ export class Machine {
     return this.inside('cib.xml');
   }
 
-  /** Without a status every node is one that was never seen, and with fencing on crm_verify would warn of each. */
+  /**
+   * Checks a CIB file with crm_verify and returns its text. Startup fencing is turned off for the check, because
+   * crm_verify would warn about each node that has no status.
+   */
   private verified(file: string): string {
     const text = readFileSync(join(this.root, file), 'utf8');
     const unseen = '<nvpair id="verify-startup-fencing" name="startup-fencing" value="false"/>';

@@ -1,6 +1,9 @@
 import type { Plan } from '../../../src/plan/plan.ts';
 
-/** The commands that an empty cluster takes: without those for resources that the administrator has made. */
+/**
+ * Lists the plan's commands that work on an empty cluster. Constraints on resources that the administrator creates are
+ * left out.
+ */
 export function ownConfiguration({ commands, followed = [] }: Plan): (readonly string[])[] {
   const following = new Set(
     followed.flatMap(({ id }) => [`id=${id}`, `id=${id}-order`, `id=${id}-order-back`]),

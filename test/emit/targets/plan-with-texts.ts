@@ -2,7 +2,7 @@ import { completePlan } from '../../../src/emit/commands.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
 import { samplePlans } from '../sample-plans.ts';
 
-/** A plan with these texts as parameters and as comments. */
+/** Builds a plan that uses each of the given texts as a parameter value and as a comment. */
 export function planWith(texts: readonly string[]): Plan {
   const { format: _, planId: __, commands: ___, ...body } = samplePlans['pair'] as Plan;
   const origin = body.cluster.origins.name;

@@ -2,11 +2,11 @@ import { type AgentName, agentPath, agentText, mailAlertPath } from '../../../te
 import { installFiles } from './machine.ts';
 
 /**
- * Run once before all tests that ask pcs or crmsh, which look for each agent where Pacemaker has its own: those tests run
- * at the same time, and one that took the agents away would take them from another. Returns what removes them.
+ * Installs kp2pcm's agents in Pacemaker's agent directory, and returns a function that removes them. It runs once
+ * before all tests that use pcs or crmsh, because those tests run in parallel and share the agents.
  */
 export default function installShippedAgents(): () => void {
-  // The tests say so themselves where root is missing.
+  // Without root, nothing is installed. The tests report the missing privilege themselves.
   if (process.getuid?.() !== 0) return () => {};
   const { mail, ...agents } = agentText;
   return installFiles([

@@ -3,13 +3,13 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { fixturePlans } from '../../docs/fixture-plans.ts';
 import { samplePlans } from '../sample-plans.ts';
 
-/** By their names. */
+/** All sample plans and fixture plans, each with its name. */
 export const allPlans: readonly (readonly [name: string, plan: Plan])[] = [
   ...Object.entries(samplePlans).map(([name, plan]) => [`sample ${name}`, plan] as const),
   ...fixturePlans,
 ];
 
-/** The contents of the file of a target. Throws where the target cannot hold the plan. */
+/** Renders a plan in a target format. Throws if the format cannot represent the plan. */
 export function written(plan: Plan, name: Parameters<typeof emitTarget>[1]): string {
   const { value } = emitTarget(plan, name);
   if (value === undefined) throw new Error(`${name} is not written`);
