@@ -174,7 +174,7 @@ function nothingMatches(keyword: string, pattern: string, lack: Lack, at: Span):
   const summary = isPart ? `an alternative of ${pattern} does not exist` : `no file matches ${pattern}`;
   if (isStrict) return strictFails(keyword, summary, at);
   const detail =
-    lack === 'no-match' ? 'Keepalived continues without logging it.' : 'Keepalived logs it and continues.';
+    lack === 'no-match' ? 'Keepalived continues without logging it.' : 'Keepalived logs a message and continues.';
   return report(readerFindings.includeMatchesNothing, { summary, detail, at, help: copyTheTree });
 }
 
@@ -204,7 +204,7 @@ function notRead(keyword: string, path: string, content: Unread, at: Span): Diag
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
-      'Keepalived logs it and continues. If the file exists in production, its content is missing from the translation.',
+      'Keepalived logs a message and continues. If the file exists in production, its content is missing from the translation.',
     at,
     help: copyTheTree,
   });

@@ -71,7 +71,7 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
       log.say(block, keepalivedFindings.definitionRemoved, {
         fate: 'Keepalived removes a garp_group without an interval.',
         summary: 'a garp_group without garp_interval and gna_interval is removed',
-        detail: 'Keepalived logs it and sends gratuitous ARPs on these interfaces without a rate limit.',
+        detail: 'Keepalived logs a message and sends gratuitous ARPs on these interfaces without a rate limit.',
         help: 'give it garp_interval, or delete it',
       });
       continue;

@@ -91,7 +91,7 @@ export function settleSyncGroups(
       log.say(entry.from, keepalivedFindings.valueNotUsed, {
         summary: `the weight of ${entry.name} is ignored: ${owner} has priority 255`,
         detail:
-          'Keepalived logs it and uses weight 0, so the group cannot run on a node where this check fails.',
+          'Keepalived logs a message and uses weight 0, so the group cannot run on a node where this check fails.',
         help: 'write weight 0, or give the instance a lower priority',
       });
       return { ...entry, weight: 0 };

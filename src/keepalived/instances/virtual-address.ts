@@ -202,7 +202,7 @@ function scopeName(text: string): string | undefined {
 function reportUnusable(option: string, word: Word, log: ReadingLog, instead?: number): void {
   log.warn(keepalivedFindings.valueNotUsed, {
     summary: `${option} ${word.value} cannot be used`,
-    detail: `Keepalived logs it and ${instead === undefined ? 'ignores it' : `uses ${instead}`}. It still uses the address.`,
+    detail: `Keepalived logs a message and ${instead === undefined ? 'ignores it' : `uses ${instead}`}. It still uses the address.`,
     at: word.span,
     help: `correct ${option}, or remove it`,
   });
@@ -217,8 +217,8 @@ function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length
   log.warn(keepalivedFindings.besidePeer, {
     summary: `the ${what} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
     detail: isLength
-      ? 'Keepalived logs it and uses /32 (IPv6: /128), with the peer.'
-      : 'Keepalived logs it and ignores it. It still uses the address and its peer.',
+      ? 'Keepalived logs a message and uses /32 (IPv6: /128), with the peer.'
+      : 'Keepalived logs a message and ignores it. It still uses the address and its peer.',
     at: word.span,
     help: `remove the ${what}, or the peer if the address belongs to a network`,
   });

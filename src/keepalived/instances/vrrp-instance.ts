@@ -90,7 +90,7 @@ function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {
   log.say(from, keepalivedFindings.withoutEffect, {
     summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
     detail:
-      'Keepalived logs it and ignores it. The setting has an effect only if the VIPs move to the base interface.',
+      'Keepalived logs a message and ignores it. The setting has an effect only if the VIPs move to the base interface.',
     help: 'keep the line if the VIPs move to the base interface; otherwise delete it',
   });
   return { value: false, from };
@@ -148,7 +148,7 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
     log.say(bound, keepalivedFindings.valueNotUsed, {
       fate: `Keepalived does not know the state ${word} and uses BACKUP.`,
       summary: `state ${word} is neither MASTER nor BACKUP`,
-      detail: 'Keepalived logs it and uses BACKUP.',
+      detail: 'Keepalived logs a message and uses BACKUP.',
       at: argumentSpan(bound),
       help: 'write MASTER or BACKUP, in capitals',
       suggestion: meantState(word, argumentSpan(bound)),

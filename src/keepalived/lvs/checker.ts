@@ -156,7 +156,7 @@ function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog):
   log.say(checker, keepalivedFindings.checkerDropped, {
     fate: `Keepalived ignores the ${keyword}: ${problem}.`,
     summary: `this ${keyword} is ignored: ${problem}`,
-    detail: 'Keepalived logs it. The real server counts as up without this check.',
+    detail: 'Keepalived logs a message. The real server counts as up without this check.',
     help: 'complete it, or delete it',
   });
 }
@@ -199,7 +199,7 @@ function readUrl(block: BoundDirective, log: ReadingLog) {
     log.say(block, keepalivedFindings.checkerDropped, {
       fate: 'Keepalived ignores a url without a path.',
       summary: 'this url is ignored: it has no path',
-      detail: 'Keepalived logs it and continues with the other urls.',
+      detail: 'Keepalived logs a message and continues with the other urls.',
       help: 'give it a path line: path /',
     });
     return undefined;
@@ -230,7 +230,7 @@ function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: numbe
       if (!isValid)
         log.say(line, keepalivedFindings.valueNotUsed, {
           summary: `status_code ${word}: not a code or range from 100 to 599`,
-          detail: 'Keepalived logs it and ignores it.',
+          detail: 'Keepalived logs a message and ignores it.',
           help: 'write codes and ranges: status_code 200-204 301',
         });
       for (let code = first; isValid && code <= last; code++) accepted.add(code);
@@ -264,7 +264,7 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
       log.say(line, keepalivedFindings.valueNotUsed, {
         fate: 'The url has no regex.',
         summary: `${line.directive.words[0].value} has no effect without a regex`,
-        detail: 'Keepalived logs it and ignores the line.',
+        detail: 'Keepalived logs a message and ignores the line.',
         help: 'add a regex line to the url, or delete this line',
       });
     }
@@ -276,7 +276,7 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   if (!inOrder) {
     log.say(block, keepalivedFindings.serverChanged, {
       summary: `regex_min_offset ${minOffset} is above regex_max_offset ${maxOffset}`,
-      detail: 'Keepalived logs it and uses neither.',
+      detail: 'Keepalived logs a message and uses neither.',
       help: 'make regex_max_offset the larger one',
     });
   }
@@ -529,7 +529,7 @@ function readDatagrams(block: BoundDirective, log: ReadingLog) {
   if (isRequired && minLength > maxLength) {
     log.say(block, keepalivedFindings.serverChanged, {
       summary: `no reply is between ${minLength} and ${maxLength} bytes long`,
-      detail: 'Keepalived logs it. The check always fails.',
+      detail: 'Keepalived logs a message. The check always fails.',
       help: 'make max_reply_length the larger one (default: 255)',
     });
   }

@@ -55,7 +55,7 @@ function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
     log.say(earlier, keepalivedFindings.overridden, {
       fate: 'A later SSL block replaces this one.',
       summary: 'this SSL block is replaced by a later one',
-      detail: 'Keepalived logs it and uses nothing of the earlier block.',
+      detail: 'Keepalived logs a message and uses nothing of the earlier block.',
       notes: [{ text: 'this one is used', at: block.directive.span }],
     });
   }

@@ -232,7 +232,7 @@ function readSorryLine(
     log.say(line, keepalivedFindings.orderDependent, {
       fate: 'There is no sorry_server before it.',
       summary: `${keyword} is ignored: there is no sorry_server before it`,
-      detail: 'Keepalived logs it and ignores the line.',
+      detail: 'Keepalived logs a message and ignores the line.',
       help: 'put it after sorry_server',
     });
   } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
@@ -250,7 +250,7 @@ function wrongFamily(line: BoundDirective, log: ReadingLog): void {
     fate: `Keepalived skips a ${keyword} of another family than the virtual server.`,
     summary: `${keyword} ${argumentOf(line)} is ignored: it is not of the virtual server's family`,
     detail:
-      'Keepalived logs it. Only a server that is reached through a tunnel (TUN) may have another family.',
+      'Keepalived logs a message. Only a server that is reached through a tunnel (TUN) may have another family.',
     help: 'give it an address of the same family',
   });
 }
@@ -404,7 +404,7 @@ function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingL
   log.say(block, keepalivedFindings.serverSkipped, {
     fate: `Keepalived ignores the virtual server: ${problem}.`,
     summary: `${name} is ignored: ${problem}`,
-    detail: 'Keepalived logs it and continues without this virtual server.',
+    detail: 'Keepalived logs a message and continues without this virtual server.',
     help: 'complete it, or delete it',
   });
 }
@@ -563,7 +563,7 @@ class Settling {
         this.log.say(server.directive, keepalivedFindings.serverSkipped, {
           fate: 'The same real server is already listed.',
           summary: `this real_server is ignored: ${server.address.text} ${server.port} is already listed`,
-          detail: 'Keepalived logs it and removes the second one, with its checkers.',
+          detail: 'Keepalived logs a message and removes the second one, with its checkers.',
           notes: [{ text: 'the first one is here', at: twin.directive.directive.span }],
           help: 'correct its address or port, or delete it',
         });
@@ -642,7 +642,7 @@ class Settling {
   }
 
   private changed(from: BoundDirective, summary: string, help: string, fate?: string): void {
-    const detail = 'Keepalived logs it and continues.';
+    const detail = 'Keepalived logs a message and continues.';
     this.log.say(from, keepalivedFindings.serverChanged, { summary, detail, help, ...(fate && { fate }) });
   }
 

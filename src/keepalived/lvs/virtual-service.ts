@@ -81,7 +81,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
       log.say(entry, keepalivedFindings.groupEntryDropped, {
         fate: `Keepalived ignores the entry: ${read}.`,
         summary: `an entry of virtual_server_group ${name} is ignored: ${read}`,
-        detail: 'Keepalived logs it and continues with the others.',
+        detail: 'Keepalived logs a message and continues with the others.',
         help: 'write ADDRESS [PORT], FIRST-LAST [PORT], NETWORK/LENGTH [PORT] or fwmark NUMBER [inet|inet6]',
       });
     } else if ('mark' in read) marks.push(read);
@@ -98,7 +98,7 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   log.say(block, keepalivedFindings.groupEntryDropped, {
     fate: `Keepalived removes the group: ${problem}.`,
     summary: `virtual_server_group ${name} is removed: ${problem}`,
-    detail: 'Keepalived logs it, and ignores each virtual server of the group.',
+    detail: 'Keepalived logs a message, and ignores each virtual server of the group.',
     help: 'give it addresses, ranges or firewall marks of one family',
   });
   return undefined;

@@ -104,7 +104,7 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
     return report(mistakeFindings.withoutEffect, {
       summary: `the authentication of ${name} is not used: ${reason}`,
       detail: type
-        ? 'Keepalived logs it and sends its adverts without authentication.'
+        ? 'Keepalived logs a message and sends its adverts without authentication.'
         : 'Keepalived sends its adverts without authentication, and does not log it.',
       at: block.directive.span,
       help: 'delete the block on all nodes; Pacemaker does not need it',
@@ -116,7 +116,7 @@ function authType(line: BoundDirective): Diagnostic {
   const upper = argumentOf(line).toUpperCase();
   return report(keepalivedFindings.valueNotUsed, {
     summary: `auth_type ${argumentOf(line)} is neither PASS nor AH`,
-    detail: 'Keepalived logs it and sends its adverts without authentication.',
+    detail: 'Keepalived logs a message and sends its adverts without authentication.',
     at: argumentSpan(line),
     help: 'write PASS, in capitals; Pacemaker does not need it',
     suggestion: { at: argumentSpan(line), text: upper === 'PASS' || upper === 'AH' ? upper : undefined },
@@ -130,7 +130,7 @@ function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): D
   if (!first) return [];
   return report(mistakeFindings.unicastWithoutPeers, {
     summary: `${name} has ${first.directive.words[0].value}, but no peer: it uses multicast`,
-    detail: 'Keepalived logs it and sends its adverts to the multicast group.',
+    detail: 'Keepalived logs a message and sends its adverts to the multicast group.',
     at: first.directive.span,
     help: 'list the addresses of the other nodes in unicast_peer, or delete the line',
   });
@@ -159,7 +159,7 @@ function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic 
   if (!line) return [];
   return report(mistakeFindings.withoutEffect, {
     summary: 'state MASTER has no effect with auth_type AH',
-    detail: 'Keepalived logs it and starts as BACKUP: with AH a node must receive an advert first.',
+    detail: 'Keepalived logs a message and starts as BACKUP: with AH a node must receive an advert first.',
     at: line.directive.span,
     help: 'write BACKUP, or delete the authentication on all nodes; Pacemaker does not need it',
   });
@@ -199,7 +199,7 @@ function netmask({ directive }: BoundDirective): Diagnostic | [] {
   const found = stretch(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
     summary: `${maskBits(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
-    detail: 'Keepalived logs it and uses /32.',
+    detail: 'Keepalived logs a message and uses /32.',
     at: found?.at ?? head.span,
     help: `write the number of bits: /${bits}`,
     suggestion: found && { at: found.at, text: `${address}/${bits}` },

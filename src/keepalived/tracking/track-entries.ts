@@ -168,11 +168,11 @@ function readNumber(
     report('not a number from', `Keepalived keeps the entry with the weight of its definition, ${fallback}.`);
     return fallback;
   }
-  if ('problem' in reading) report('not a number from', `Keepalived logs it and uses ${given}.`);
+  if ('problem' in reading) report('not a number from', `Keepalived logs a message and uses ${given}.`);
   // Keepalived accepts a weight just outside the range, and clamps it. Releases before 2.0 use it unchanged.
   const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
-  if (used !== given) report('outside', `Keepalived logs it and uses ${used}.`);
+  if (used !== given) report('outside', `Keepalived logs a message and uses ${used}.`);
   return used;
 }
 

@@ -169,7 +169,7 @@ function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRu
           fate: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
         }),
         summary: `weight ${argumentOf(line)}: ${reading.problem}`,
-        detail: `Keepalived logs it and uses ${value ?? fallback}.`,
+        detail: `Keepalived logs a message and uses ${value ?? fallback}.`,
         help: `give a weight from -${limit} to ${limit}`,
       });
     }

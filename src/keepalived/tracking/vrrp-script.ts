@@ -380,7 +380,7 @@ function readDefinedWeight(bound: BoundDirective, log: ReadingLog): Reading<numb
   if (weight !== undefined && (weight < low || weight > high)) {
     log.warn(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
-      detail: 'Keepalived logs it and uses it anyway.',
+      detail: 'Keepalived logs a message but uses the weight anyway.',
       at: argumentSpan(bound),
       help: `give a weight from ${low} to ${high}`,
     });

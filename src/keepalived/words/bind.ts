@@ -69,7 +69,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
   const help = suggestion ? 'give it a name without spaces' : `write: ${keyword} NAME {`;
   return report(keepalivedFindings.skippedBlock, {
     summary,
-    detail: 'Keepalived logs it and skips the whole block.',
+    detail: 'Keepalived logs a message and skips the whole block.',
     at: directive.span,
     help,
     ...(suggestion && { suggestion }),
@@ -80,7 +80,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
 function skippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
   return report(keepalivedFindings.serverSkipped, {
     summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
-    detail: 'Keepalived logs it and skips the whole block.',
+    detail: 'Keepalived logs a message and skips the whole block.',
     at: directive.words[1]?.span ?? directive.span,
     help: `write: ${keyword} ADDRESS PORT {`,
   });
@@ -126,7 +126,7 @@ function missingBrace(
     summary: `${keywords.at(-1)} has no {`,
     detail:
       taker === undefined
-        ? 'Keepalived logs it and reads what follows as the content of the block.'
+        ? 'Keepalived logs a message and reads what follows as the content of the block.'
         : `Keepalived cannot skip a block without a {. It reads the following lines as the content of ${taker}, the previous block of this kind.`,
     at: directive.span,
     help: `put a { after ${path}`,

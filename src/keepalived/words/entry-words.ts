@@ -27,7 +27,7 @@ export function dropEntry(
 export function dropOption(log: ReadingLog, entry: BoundDirective, what: string, reason: string): void {
   log.warn(keepalivedFindings.optionDropped, {
     summary: `${what} is not used: ${reason}`,
-    detail: 'Keepalived logs it and uses the rest of the entry.',
+    detail: 'Keepalived logs a message and uses the rest of the entry.',
     at: entry.directive.span,
     help: 'correct the option, or remove it',
   });
@@ -38,7 +38,7 @@ export function takeBack(line: BoundDirective, reason: string, log: ReadingLog):
   log.say(line, keepalivedFindings.withoutEffect, {
     fate: `Keepalived ignores it: ${reason}.`,
     summary: `${line.directive.words[0].value} has no effect: ${reason}`,
-    detail: 'Keepalived logs it and ignores it.',
+    detail: 'Keepalived logs a message and ignores it.',
     help: 'delete the line, or the setting that excludes it',
   });
 }

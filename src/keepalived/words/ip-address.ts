@@ -150,7 +150,7 @@ export function readPrefixLength(
       summary: `/${text} is not a prefix length`,
       detail: isFatal
         ? 'Keepalived would use /0, which makes every address local.'
-        : `Keepalived logs it and uses /${used}.`,
+        : `Keepalived logs a message and uses /${used}.`,
       at,
       help: 'write the number of bits, such as /24',
     });

@@ -127,7 +127,7 @@ export class ReadingLog {
     this.say(bound, keepalivedFindings.overridden, {
       fate: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
       summary: `this ${what} is ignored: the first one is used`,
-      detail: 'Keepalived logs it and ignores it.',
+      detail: 'Keepalived logs a message and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.directive.span }],
     });
   }
@@ -154,7 +154,7 @@ export class ReadingLog {
     this.say(bound, keepalivedFindings.valueNotUsed, {
       fate: `The value is invalid (${problem}). Keepalived ${use}.`,
       summary: `${keyword} ${argumentsOf(bound).join(' ')}: ${problem}`,
-      detail: `Keepalived logs it and ${use}.`,
+      detail: `Keepalived logs a message and ${use}.`,
       at: argumentSpan(bound),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
       ...otherwise,
