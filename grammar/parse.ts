@@ -2,15 +2,15 @@ import { type CstNode, CstParser, createToken, type IToken, Lexer, type TokenTyp
 import {
   type Block,
   type ConfigurationAst,
-  closedTooEarly,
   type Directive,
+  findBlockClosedTooEarly,
+  findMissingClosingBraces,
   type MissingClose,
-  missingCloses,
   type Statement,
   type Word,
 } from './ast/nodes.ts';
 import { parserFindings } from './reader/findings.ts';
-import { type LogicalText, mappedSpan } from './reader/logical-text.ts';
+import { type LogicalText, sourceSpanOf } from './reader/logical-text.ts';
 import {
   type Diagnostic,
   type Finding,
@@ -26,36 +26,42 @@ import {
  * Converts the children of a parse tree node into statements. Chevrotain groups the children by kind, so they are
  * sorted by line number to restore the order of the file.
  */
-function statementsOf(node: CstNode, logical: LogicalText): Statement[] {
+function buildStatements(node: CstNode, logical: LogicalText): Statement[] {
   const found: { line: number; statement: Statement }[] = [];
-  for (const child of nodes(node, 'directive')) {
-    found.push({ line: lineOf(tokens(child, 'Word')), statement: buildDirective(child, logical) });
+  for (const child of getChildNodes(node, 'directive')) {
+    found.push({
+      line: lineIndexOf(getChildTokens(child, 'Word')),
+      statement: buildDirective(child, logical),
+    });
   }
-  for (const child of nodes(node, 'block')) {
+  for (const child of getChildNodes(node, 'block')) {
     const statement: Statement = { kind: 'stray-block', block: buildBlock(child, logical) };
-    found.push({ line: lineOf(tokens(child, 'LeftBrace')), statement });
+    found.push({ line: lineIndexOf(getChildTokens(child, 'LeftBrace')), statement });
   }
   // Unmatched closing braces occur only at the top level. The closing brace in a block belongs to that block.
   if (node.name === 'configuration') {
-    for (const token of tokens(node, 'RightBrace')) {
-      found.push({ line: lineOf([token]), statement: { kind: 'stray-close', span: spanOf(token, logical) } });
+    for (const token of getChildTokens(node, 'RightBrace')) {
+      found.push({
+        line: lineIndexOf([token]),
+        statement: { kind: 'stray-close', span: spanOf(token, logical) },
+      });
     }
   }
   return found.sort((a, b) => a.line - b.line).map(({ statement }) => statement);
 }
 
 function buildDirective(node: CstNode, logical: LogicalText): Directive {
-  const all = tokens(node, 'Word');
+  const all = getChildTokens(node, 'Word');
   const open = all.find(({ image }) => image.startsWith('"') && !isQuoted(image));
-  const words = all.filter((token) => token !== open).map((token) => wordOf(token, logical));
-  const block = nodes(node, 'block')[0];
+  const words = all.filter((token) => token !== open).map((token) => buildWord(token, logical));
+  const block = getChildNodes(node, 'block')[0];
   // A line that starts with an unclosed quote has no words. Keepalived reads an empty keyword there.
-  const [first = emptyWord(open, logical), ...rest] = words;
+  const [first = buildEmptyWord(open, logical), ...rest] = words;
   const last = rest.at(-1) ?? first;
   return {
     kind: 'directive',
     words: [first, ...rest],
-    text: logical.lines[lineOf(all)]?.text ?? '',
+    text: logical.lines[lineIndexOf(all)]?.text ?? '',
     ...(open && { unterminatedQuote: spanOf(open, logical) }),
     span:
       first === last || first.span.file !== last.span.file ? first.span : spanBetween(first.span, last.span),
@@ -64,17 +70,17 @@ function buildDirective(node: CstNode, logical: LogicalText): Directive {
 }
 
 function buildBlock(node: CstNode, logical: LogicalText): Block {
-  const [open] = tokens(node, 'LeftBrace');
-  const [close] = tokens(node, 'RightBrace');
+  const [open] = getChildTokens(node, 'LeftBrace');
+  const [close] = getChildTokens(node, 'RightBrace');
   if (!open) throw new Error('a block without a brace');
   return {
     open: spanOf(open, logical),
     ...(close && { close: spanOf(close, logical) }),
-    statements: statementsOf(node, logical),
+    statements: buildStatements(node, logical),
   };
 }
 
-function wordOf(token: IToken, logical: LogicalText): Word {
+function buildWord(token: IToken, logical: LogicalText): Word {
   const quoted = isQuoted(token.image);
   return { value: quoted ? token.image.slice(1, -1) : token.image, quoted, span: spanOf(token, logical) };
 }
@@ -83,7 +89,7 @@ function isQuoted(image: string): boolean {
   return image.length > 1 && image.startsWith('"') && image.endsWith('"');
 }
 
-function emptyWord(open: IToken | undefined, logical: LogicalText): Word {
+function buildEmptyWord(open: IToken | undefined, logical: LogicalText): Word {
   if (!open) throw new Error('a line without a word');
   return { value: '', quoted: true, span: spanOf(open, logical) };
 }
@@ -91,22 +97,22 @@ function emptyWord(open: IToken | undefined, logical: LogicalText): Word {
 function spanOf(token: IToken, logical: LogicalText): Span {
   // The token of a brace includes the following line feed, which must not be part of the span.
   const length = token.image.endsWith('\n') ? 1 : token.image.length;
-  const line = logical.lines[lineOf([token])];
+  const line = logical.lines[lineIndexOf([token])];
   if (!line) throw new Error('a token outside the logical text');
   const start = (token.startColumn ?? 1) - 1;
-  return mappedSpan(line, start, start + length);
+  return sourceSpanOf(line, start, start + length);
 }
 
 /** Returns the zero-based index of the logical line on which the first token starts. */
-function lineOf([token]: readonly IToken[]): number {
+function lineIndexOf([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
 
-function nodes(node: CstNode, name: string): CstNode[] {
+function getChildNodes(node: CstNode, name: string): CstNode[] {
   return (node.children[name] ?? []) as CstNode[];
 }
 
-function tokens(node: CstNode, name: string): IToken[] {
+function getChildTokens(node: CstNode, name: string): IToken[] {
   return (node.children[name] ?? []) as IToken[];
 }
 
@@ -219,31 +225,38 @@ export function parse(logical: LogicalText): Reported<ConfigurationAst> {
   // The grammar accepts every text, so an error here is a bug in kp2pcm and not a mistake of the user.
   const problem = errors[0]?.message ?? parser.errors[0]?.message;
   if (problem !== undefined) throw new Error(`the grammar does not cover this text: ${problem}`);
-  const statements = statementsOf(tree, logical);
-  const missing = missingCloses(statements);
-  const diagnostics = missing.map(closeMissingBefore);
-  inspect(statements, diagnostics, missing.length > 0);
+  const statements = buildStatements(tree, logical);
+  const missing = findMissingClosingBraces(statements);
+  const diagnostics = missing.map(reportMissingClosingBrace);
+  checkBracesAndQuotes(statements, diagnostics, missing.length > 0);
   return { value: { kind: 'configuration', statements }, diagnostics };
 }
 
-function inspect(statements: readonly Statement[], diagnostics: Diagnostic[], isExplained: boolean): void {
-  const say = (finding: Finding, details: ReportDetails) => diagnostics.push(report(finding, details));
+function checkBracesAndQuotes(
+  statements: readonly Statement[],
+  diagnostics: Diagnostic[],
+  isExplained: boolean,
+): void {
+  const addDiagnostic = (finding: Finding, details: ReportDetails) =>
+    diagnostics.push(report(finding, details));
   for (const [place, statement] of statements.entries()) {
     if (diagnostics.length >= findingsPerStage) return;
     if (statement.kind === 'stray-close') {
-      diagnostics.push(strayClose(statement.span, closedTooEarly(statements, place)));
+      diagnostics.push(
+        reportUnmatchedClosingBrace(statement.span, findBlockClosedTooEarly(statements, place)),
+      );
       continue;
     }
     const { block } = statement;
     if (statement.kind === 'stray-block')
-      say(parserFindings.strayOpen, {
+      addDiagnostic(parserFindings.strayOpen, {
         summary: 'this { has no keyword',
         detail: 'Keepalived ignores the {. The matching } then closes the surrounding block.',
         at: statement.block.open,
         help: 'remove it, or put the keyword before it',
       });
     else if (statement.unterminatedQuote)
-      say(parserFindings.unterminatedQuote, {
+      addDiagnostic(parserFindings.unterminatedQuote, {
         summary: 'this quote is not closed on its line',
         detail: 'Keepalived keeps the words before it and drops the rest of the line.',
         at: statement.unterminatedQuote,
@@ -251,25 +264,25 @@ function inspect(statements: readonly Statement[], diagnostics: Diagnostic[], is
       });
     if (!block) continue;
     if (!block.close && !isExplained)
-      say(parserFindings.unclosedBlock, {
+      addDiagnostic(parserFindings.unclosedBlock, {
         summary: 'the block that opens here is never closed',
         detail: 'Keepalived reads the rest of the file as part of this block.',
         at: block.open,
         help: 'add the missing } where the block should end',
       });
-    inspect(block.statements, diagnostics, isExplained);
+    checkBracesAndQuotes(block.statements, diagnostics, isExplained);
   }
 }
 
-function closeMissingBefore({ before, open }: MissingClose): Diagnostic {
+function reportMissingClosingBrace({ before, open }: MissingClose): Diagnostic {
   const [{ span }] = before.words;
   const [inner] = open;
   const [first = '}', ...others] = open.map((head) => `${' '.repeat(head.span.column - 1)}}`);
   return report(parserFindings.unclosedBlock, {
-    summary: `a } is missing before ${headOf(before)}`,
-    detail: `Keepalived reads the line as part of ${inner ? headOf(inner) : 'the block'}, so the line and its settings are lost.`,
+    summary: `a } is missing before ${describeDirective(before)}`,
+    detail: `Keepalived reads the line as part of ${inner ? describeDirective(inner) : 'the block'}, so the line and its settings are lost.`,
     at: before.span,
-    notes: inner && [{ text: `${headOf(inner)} begins here`, at: inner.span }],
+    notes: inner && [{ text: `${describeDirective(inner)} begins here`, at: inner.span }],
     help: 'add the } before this line',
     suggestion: {
       at: { ...span, endLine: span.line, endColumn: span.column },
@@ -282,11 +295,11 @@ function closeMissingBefore({ before, open }: MissingClose): Diagnostic {
  * Returns the keyword and name of a block. For other lines it returns only the keyword, because the value may be a
  * password.
  */
-function headOf({ words: [keyword, name], block }: Directive): string {
+function describeDirective({ words: [keyword, name], block }: Directive): string {
   return block && name ? `${keyword.value} ${name.value}` : keyword.value;
 }
 
-function strayClose(at: Span, owner: Directive | undefined): Diagnostic {
+function reportUnmatchedClosingBrace(at: Span, owner: Directive | undefined): Diagnostic {
   const early = owner?.block?.close;
   if (!owner || !early)
     return report(parserFindings.strayClose, {
@@ -296,7 +309,7 @@ function strayClose(at: Span, owner: Directive | undefined): Diagnostic {
       help: 'remove it, or add the missing {',
     });
   return report(parserFindings.strayClose, {
-    summary: `this } ends ${headOf(owner)} too early`,
+    summary: `this } ends ${describeDirective(owner)} too early`,
     detail: 'Keepalived ignores the lines after it, up to the next block.',
     at: early,
     notes: [{ text: 'as a result, this } closes nothing', at }],

@@ -10,7 +10,7 @@ import { readByParentOnly } from './reader/read-node.ts';
 export function printConfiguration({ statements }: ConfigurationAst, { indent = '    ' } = {}): string {
   const lines = statements.flatMap((statement) => {
     const keyword = statement.kind === 'directive' ? /^\S*/.exec(statement.text)?.[0] : undefined;
-    return printedLines(statement, indent, readByParentOnly.has(keyword ?? ''));
+    return printStatement(statement, indent, readByParentOnly.has(keyword ?? ''));
   });
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -22,41 +22,42 @@ export function printConfiguration({ statements }: ConfigurationAst, { indent = 
 export function lineOfWords(words: readonly Word[]): string {
   return words
     .map(({ value, quoted }, index) => {
-      const must = value === '' || /[\s#!{}]|^\\$/.test(value) || (index === 0 && readersOwn.test(value));
+      const must =
+        value === '' || /[\s#!{}]|^\\$/.test(value) || (index === 0 && lineReaderWordPattern.test(value));
       return quoted || must ? `"${value}"` : value;
     })
     .join(' ');
 }
 
 /** Matches a first word that the line reader would treat as a condition, sequence, definition or include. */
-const readersOwn = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
+const lineReaderWordPattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
 
 /**
  * Matches a line that the line reader would treat as a condition, sequence, definition or include. For example, a
  * second `@id` on a line is an ordinary word, but it would become a condition if it were printed first.
  */
-const readersOwnLine = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
+const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
 
 /** @param escapes - True if Keepalived strips comments only once in this block, so `\#` and `\!` survive. */
-function printedLines(statement: Statement, indent: string, escapes: boolean): string[] {
+function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
-  const head = statement.kind === 'directive' ? headLines(statement, escapes) : ['{'];
+  const head = statement.kind === 'directive' ? printDirectiveHead(statement, escapes) : ['{'];
   const { block } = statement;
   if (!block) return head;
-  const inside = block.statements.flatMap((inner) => printedLines(inner, indent, escapes));
+  const inside = block.statements.flatMap((inner) => printStatement(inner, indent, escapes));
   return [...head, ...inside.map((line) => indent + line), ...(block.close ? ['}'] : [])];
 }
 
 /** Returns the lines of a directive up to and including the opening brace of its block. */
-function headLines({ text, block }: Directive, escapes: boolean): string[] {
-  const line = writable(text, escapes);
+function printDirectiveHead({ text, block }: Directive, escapes: boolean): string[] {
+  const line = escapeCommentSigns(text, escapes);
   if (!block) return [line];
-  return swallowsBrace(text) ? [line, '{'] : [`${line} {`];
+  return needsBraceOnOwnLine(text) ? [line, '{'] : [`${line} {`];
 }
 
 /** Escapes each unquoted `#` and `!` in a line with a backslash, which the line reader removes again. */
-function writable(text: string, escapes: boolean): string {
-  if (/[ \t]\\$|\r$|\0/.test(text) || readersOwnLine.test(text))
+function escapeCommentSigns(text: string, escapes: boolean): string {
+  if (/[ \t]\\$|\r$|\0/.test(text) || lineReaderLinePattern.test(text))
     throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
   return text.replace(commentSigns, (found) => {
     if (found !== '#' && found !== '!') return found;
@@ -72,6 +73,6 @@ const commentSigns = /\\.?|"(?:\\.|[^"\\])*"?|[#!]/gs;
  * True if a `{` at the end of this line would change its meaning. That is the case after an unclosed quote, a final
  * backslash or a final `$`.
  */
-function swallowsBrace(text: string): boolean {
+function needsBraceOnOwnLine(text: string): boolean {
   return (text.match(/"/g) ?? []).length % 2 === 1 || /[\\$]$/.test(text);
 }

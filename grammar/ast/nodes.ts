@@ -81,12 +81,12 @@ interface OpenBlock {
  * current block but valid in a surrounding block. Returns an empty list if all blocks are closed, or if the keywords do
  * not explain the unbalanced braces.
  */
-export function missingCloses(statements: readonly Statement[]): readonly MissingClose[] {
+export function findMissingClosingBraces(statements: readonly Statement[]): readonly MissingClose[] {
   if (!statements.some(isUnclosed)) return [];
   const found: MissingClose[] = [];
   const stack: OpenBlock[] = [{ table: rootTable }];
   let last: Directive | undefined;
-  for (const line of linesOf(statements)) {
+  for (const line of iterateLinesAndBraces(statements)) {
     if (line === '}') {
       if (stack.length === 1) return [];
       stack.pop();
@@ -112,7 +112,10 @@ export function missingCloses(statements: readonly Statement[]): readonly Missin
  * searches backwards from the brace, past the lines that are invalid at the top level. It returns the block before
  * those lines if their first keyword is valid in that block.
  */
-export function closedTooEarly(statements: readonly Statement[], place: number): Directive | undefined {
+export function findBlockClosedTooEarly(
+  statements: readonly Statement[],
+  place: number,
+): Directive | undefined {
   let next: Directive | undefined;
   for (let index = place - 1; index >= 0; index--) {
     const statement = statements[index];
@@ -133,17 +136,17 @@ function isUnclosed(statement: Statement): boolean {
 
 /** Returns all directives of a configuration, including those in nested blocks. */
 export function directivesOf(statements: readonly Statement[]): Directive[] {
-  return [...linesOf(statements)].filter((line) => typeof line !== 'string');
+  return [...iterateLinesAndBraces(statements)].filter((line) => typeof line !== 'string');
 }
 
 /** Yields the directives and braces of a configuration in the order of the file. */
-export function* linesOf(statements: readonly Statement[]): Generator<Directive | '{' | '}'> {
+export function* iterateLinesAndBraces(statements: readonly Statement[]): Generator<Directive | '{' | '}'> {
   for (const statement of statements) {
     if (statement.kind === 'stray-close') yield '}';
     if (statement.kind === 'directive') yield statement;
     if (statement.kind === 'stray-close' || !statement.block) continue;
     yield '{';
-    yield* linesOf(statement.block.statements);
+    yield* iterateLinesAndBraces(statement.block.statements);
     if (statement.block.close) yield '}';
   }
 }

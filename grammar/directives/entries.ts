@@ -1,4 +1,4 @@
-import { cut, type EntryKind, factsOf, rowsOf } from './spec.ts';
+import { type EntryKind, parseNamedCells, splitAtFirst, splitTableRows } from './spec.ts';
 
 /** An option word of a list entry, such as `dev` in an entry of virtual_ipaddress. */
 export interface EntryToken {
@@ -22,11 +22,11 @@ export interface EntryShape {
 }
 
 /** Parses a table with one row for each option, such as `dev|oif <IFNAME>: the interface | since: 2.0.0`. */
-function tokens([text = '']: TemplateStringsArray): readonly EntryToken[] {
-  return rowsOf(text).map((row) => {
-    const [shape, rest = ''] = cut(row, ': ');
+function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryToken[] {
+  return splitTableRows(text).map((row) => {
+    const [shape, rest = ''] = splitAtFirst(row, ': ');
     const [meaning = '', ...facts] = rest.split(' | ');
-    return { words: cut(shape, ' ')[0].split('|'), shape, meaning, ...factsOf(facts) };
+    return { words: splitAtFirst(shape, ' ')[0].split('|'), shape, meaning, ...parseNamedCells(facts) };
   });
 }
 
@@ -38,7 +38,7 @@ export const routeTypes =
 export const entryShapes: Readonly<Record<EntryKind, EntryShape>> = {
   address: {
     form: '<ADDR>[/<PREFIX>] [OPTION]...',
-    tokens: tokens`
+    tokens: parseOptionTable`
 dev <IFNAME>: interface of the address; Keepalived exits if it does not exist, unless dynamic_interfaces is
   set
   | default: the interface of the instance, or its VMAC; default_interface for a static address
@@ -71,7 +71,7 @@ use_vmac: put this address on a VMAC interface; not in static_ipaddress | since:
   route: {
     form: '[to|TYPE] <DST> [OPTION]...',
     tokens: [
-      ...tokens`
+      ...parseOptionTable`
 to <DST>: destination: ADDR[/PREFIX], or default, any, all; the word to is optional
 `,
       ...routeTypes.map((type) => ({
@@ -79,7 +79,7 @@ to <DST>: destination: ADDR[/PREFIX], or default, any, all; the word to is optio
         shape: `${type} <DST>`,
         meaning: 'type of the route, and its destination',
       })),
-      ...tokens`
+      ...parseOptionTable`
 inet: address family; Keepalived skips the next word (measured with 2.2.7)
 inet6: address family; Keepalived skips the next word (measured with 2.2.7)
 src <ADDR>: preferred source address, without a prefix length
@@ -130,7 +130,7 @@ track_group <NAME>: the track_group that depends on this route; only in static_r
   },
   rule: {
     form: '[SELECTOR]... ACTION',
-    tokens: tokens`
+    tokens: parseOptionTable`
 inet: address family; Keepalived skips the next word (measured with 2.2.7)
 inet6: address family; Keepalived skips the next word (measured with 2.2.7)
 from <ADDR/PREFIX>|all|default|any: source
@@ -166,7 +166,7 @@ prohibit: action: drop and answer prohibited
   },
   track: {
     form: '<NAME> [weight <INT> [reverse|noreverse]]',
-    tokens: tokens`
+    tokens: parseOptionTable`
 weight <INT>: overrides the weight in the object's definition; without a value, the entry is dropped
 reverse: treats success as failure and failure as success; only after weight | since: 2.0.18
 noreverse: cancels a reverse of the definition; only after weight, not for interfaces | since: 2.0.18
@@ -175,7 +175,7 @@ noreverse: cancels a reverse of the definition; only after weight, not for inter
   },
   'unicast-peer': {
     form: '<ADDR> [min_ttl 0..255] [max_ttl 0..255]',
-    tokens: tokens`
+    tokens: parseOptionTable`
 min_ttl 0..255: smallest TTL accepted from the peer; also turns on check_unicast_src | since: 2.1.0
 max_ttl 0..255: largest TTL accepted from the peer; also turns on check_unicast_src | since: 2.1.0
 `,
@@ -183,7 +183,7 @@ max_ttl 0..255: largest TTL accepted from the peer; also turns on check_unicast_
   },
   'virtual-server-group': {
     form: '<ADDR>[-<END>|/<MASKLEN>] [PORT] | fwmark <UINT> [inet|inet6]',
-    tokens: tokens`
+    tokens: parseOptionTable`
 fwmark <UINT>: packets with this firewall mark; replaces the address
 inet: the mark is for IPv4
 inet6: the mark is for IPv6
@@ -193,7 +193,7 @@ inet6: the mark is for IPv6
   },
   linkbeat: {
     form: '<IFNAME> [MII|ETHTOOL|IOCTL]',
-    tokens: tokens`
+    tokens: parseOptionTable`
 MII: read the link state from the MII registers
 ETHTOOL: read the link state through ethtool
 IOCTL: read the link state from the interface flags

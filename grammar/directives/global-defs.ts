@@ -1,7 +1,7 @@
-import { keywords } from './spec.ts';
+import { parseKeywordTable } from './spec.ts';
 
 /** The global keywords that configure notifications: mail, FIFOs, scripts, SNMP and D-Bus. */
-const notificationKeywords = keywords`
+const notificationKeywords = parseKeywordTable`
 router_id <STRING> | string | <=1.2.1 | Identifies the node in mail subjects and in SNMP. It has no effect on
     VRRP. | minArgs: 0 | default: host name
 notification_email_from <ADDR> | string | <=1.2.1 | Sender of alert mail.
@@ -77,7 +77,7 @@ dbus_no_interface_name <NAME> | string | 2.3.0 | Name used on D-Bus for instance
 `;
 
 /** The global keywords that set defaults for all VRRP instances and control the VRRP packets. */
-const vrrpDefaultKeywords = keywords`
+const vrrpDefaultKeywords = parseKeywordTable`
 dynamic_interfaces [allow_if_changes] | flag | 2.0.0 | Accept interfaces that do not exist yet. Without this,
     Keepalived exits if VRRP uses an unknown interface.
 default_interface <IFNAME> | string | 1.2.24 | Interface used for static addresses without dev.
@@ -143,7 +143,7 @@ nftables_counters | flag | 2.0.11 | Add counters to nftables rules.
 `;
 
 /** The global keywords for IPVS, the kernel's load balancer. */
-const lvsKeywords = keywords`
+const lvsKeywords = parseKeywordTable`
 lvs_timeouts [tcp N] [tcpfin N] [udp N] | tokens | 1.2.24 | Timeouts of IPVS connections.
   | default: kernel | limits: 0..2678400
 lvs_flush | flag | 1.2.23 | Remove all IPVS services when Keepalived starts.
@@ -165,7 +165,7 @@ nftables_ipvs_start_fwmark <UINT> | uint | 2.2.2 | First fwmark to allocate for 
 `;
 
 /** The global keywords that set the titles, scheduling, memory and buffers of Keepalived's processes. */
-const processKeywords = keywords`
+const processKeywords = parseKeywordTable`
 process_names | flag | 2.0.16 | Name the child processes keepalived_vrrp, keepalived_lvs and keepalived_bfd.
 process_name <NAME> | string | 2.0.16 | Process title of the parent process. | default: none
   | range: at most 15 characters; a longer name is truncated
@@ -241,7 +241,7 @@ vrrp_rx_bufs_multiplier <UINT> | uint | 2.0.3 | Factor for the size that vrrp_rx
 `;
 
 /** The global keywords for reloads and for the files that Keepalived reads and writes. */
-const fileKeywords = keywords`
+const fileKeywords = parseKeywordTable`
 umask <NUMBER> or bit names joined by a vertical bar | bits | 2.0.9 | File mode creation mask (umask) of
     Keepalived. | default: 0177
   | range: 0..0777 in octal, decimal or hexadecimal as in C, or names such as IRUSR, IWGRP, IRWXO
@@ -275,7 +275,7 @@ iproute_etc_dir <DIR> | path | 2.3.2 | Directory of the administrator's iproute2
   | default: set when Keepalived is built
 `;
 
-export const globalDefsKeywords = keywords`
+export const globalDefsKeywords = parseKeywordTable`
 ${notificationKeywords}
 ${vrrpDefaultKeywords}
 ${lvsKeywords}

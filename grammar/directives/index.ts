@@ -19,16 +19,16 @@ export function lookUp(table: DirectiveTable, keyword: string, release?: Release
     indexes.set(table, index);
   }
   const spec = index.get(keyword);
-  return spec && (release === undefined || isKnownTo(release, spec)) ? spec : undefined;
+  return spec && (release === undefined || isSupportedByRelease(release, spec)) ? spec : undefined;
 }
 
 /** True if the release supports a keyword or option, given the first and last releases that have it. */
-export function isKnownTo(
+export function isSupportedByRelease(
   release: Release,
   { since, until }: { readonly since?: string; readonly until?: Release },
 ): boolean {
   if (until !== undefined && release !== until && isAtLeast(release, until)) return false;
-  const first = firstRelease(since);
+  const first = firstReleaseOf(since);
   return first === undefined ? since === undefined || since.startsWith('<=') : isAtLeast(release, first);
 }
 
@@ -36,7 +36,7 @@ export function isKnownTo(
  * Returns the release that a `since` value names. Returns undefined if the value is only a bound, such as `<=1.2.1` or
  * `>2.4.3`.
  */
-export function firstRelease(since: string | undefined): Release | undefined {
+export function firstReleaseOf(since: string | undefined): Release | undefined {
   return since === undefined || /^[<>]/.test(since) ? undefined : (since as Release);
 }
 
@@ -90,14 +90,14 @@ const namesByBlock: readonly (readonly [string, string])[] = [
  * Returns undefined if there is none. `hasWords` is true if the line has arguments. That distinguishes the definition
  * of a check from the list that tracks it.
  */
-export function nameHere(
+export function findEquivalentKeyword(
   word: string,
   hasWords: boolean,
   table: DirectiveTable,
   release: Release,
 ): string | undefined {
   const thing = lookUp(table, word)?.aliasOf ?? word;
-  const known = table.filter((spec) => spec.keyword !== word && isKnownTo(release, spec));
+  const known = table.filter((spec) => spec.keyword !== word && isSupportedByRelease(release, spec));
   const renamed = known.find(({ keyword, aliasOf = keyword }) => aliasOf === thing);
   if (renamed) return renamed.keyword;
   const listed = namesByBlock.flatMap((names) => (names.includes(word) ? names : []));
@@ -119,8 +119,8 @@ export function nameHere(
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
   const meant = entryIn(misprintedKeywords, word);
   if (meant !== undefined && lookUp(table, meant, release)) return meant;
-  const known = table.filter((spec) => release === undefined || isKnownTo(release, spec));
-  return nearest(word, known)?.keyword;
+  const known = table.filter((spec) => release === undefined || isSupportedByRelease(release, spec));
+  return findNearestKeyword(word, known)?.keyword;
 }
 
 let everywhere: readonly PlacedKeyword[] | undefined;
@@ -133,29 +133,31 @@ let everywhere: readonly PlacedKeyword[] | undefined;
  */
 export function suggestElsewhere(word: string, release?: Release) {
   everywhere ??= placedKeywords();
-  const known = everywhere.filter(({ spec }) => release === undefined || isKnownTo(release, spec));
-  const homesOf = (keyword: string) =>
+  const known = everywhere.filter(({ spec }) => release === undefined || isSupportedByRelease(release, spec));
+  const blocksWithKeyword = (keyword: string) =>
     known.flatMap(({ path, spec }) =>
       spec.keyword === keyword ? [{ keyword, block: path.slice(0, -1).join('/') }] : [],
     );
-  const homes = homesOf(word);
+  const homes = blocksWithKeyword(word);
   if (homes.length > 0) return homes;
-  const near = nearest(
+  const near = findNearestKeyword(
     word,
     known.map(({ spec }) => spec),
   );
-  return near ? homesOf(near.keyword) : [];
+  return near ? blocksWithKeyword(near.keyword) : [];
 }
 
 /** Returns the name that a misspelt word most likely stands for, or undefined if there is no clear match. */
 export function similarWord(word: string, names: readonly string[]): string | undefined {
   const limit = Math.min(2, Math.floor(word.length / 3));
-  const letters = (text: string) => fold(text).replace(/\d+/g, '');
+  const removeDigits = (text: string) => normaliseCaseAndDashes(text).replace(/\d+/g, '');
   // Names that differ only in their digits, such as chk1 and chk2, do not count as misspellings of each other.
-  const candidates = names.filter((name) => !/\d/.test(word + name) || letters(name) !== letters(word));
+  const candidates = names.filter(
+    (name) => !/\d/.test(word + name) || removeDigits(name) !== removeDigits(word),
+  );
   const distances = candidates.map((name) => ({
     name,
-    distance: editDistance(fold(word), fold(name), limit),
+    distance: computeEditDistance(normaliseCaseAndDashes(word), normaliseCaseAndDashes(name), limit),
   }));
   const [best, second] = distances
     .filter(({ distance }) => distance <= limit)
@@ -163,12 +165,12 @@ export function similarWord(word: string, names: readonly string[]): string | un
   return best && best.distance < (second?.distance ?? limit + 1) ? best.name : undefined;
 }
 
-function nearest(word: string, candidates: readonly DirectiveSpec[]): DirectiveSpec | undefined {
-  const folded = fold(word);
+function findNearestKeyword(word: string, candidates: readonly DirectiveSpec[]): DirectiveSpec | undefined {
+  const folded = normaliseCaseAndDashes(word);
   let best: DirectiveSpec | undefined;
   let bestDistance = folded.length <= 3 ? 2 : 3;
   for (const spec of candidates) {
-    const distance = editDistance(folded, fold(spec.keyword), bestDistance);
+    const distance = computeEditDistance(folded, normaliseCaseAndDashes(spec.keyword), bestDistance);
     const closer = distance < bestDistance;
     // If two keywords are equally similar, a current keyword is preferred to a deprecated one.
     if (closer || (distance === bestDistance && best?.deprecated && !spec.deprecated)) {
@@ -179,7 +181,7 @@ function nearest(word: string, candidates: readonly DirectiveSpec[]): DirectiveS
   return best;
 }
 
-function fold(word: string): string {
+function normaliseCaseAndDashes(word: string): string {
   return word.toLowerCase().replaceAll('-', '_');
 }
 
@@ -187,7 +189,7 @@ function fold(word: string): string {
  * Counts the edits that turn one word into another. An edit inserts, deletes or replaces a character, or swaps two
  * adjacent characters. Returns `limit + 1` if more than `limit` edits are needed.
  */
-function editDistance(a: string, b: string, limit: number): number {
+function computeEditDistance(a: string, b: string, limit: number): number {
   if (Math.abs(a.length - b.length) > limit) return limit + 1;
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, column) => column);

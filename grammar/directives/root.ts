@@ -1,5 +1,5 @@
 import { globalDefsKeywords } from './global-defs.ts';
-import { keywords } from './spec.ts';
+import { parseKeywordTable } from './spec.ts';
 import { sslKeywords, virtualServerKeywords } from './virtual-server.ts';
 import {
   bfdInstanceKeywords,
@@ -10,7 +10,7 @@ import {
   vrrpTrackProcessKeywords,
 } from './vrrp-instance.ts';
 
-const garpGroupKeywords = keywords`
+const garpGroupKeywords = parseKeywordTable`
 garp_interval <DECIMAL> | timer seconds | 1.2.21 | Time between gratuitous ARPs. | default: 0
   | limits: 0..2147.483647
 gna_interval <DECIMAL> | timer seconds | 1.2.21 | Time between unsolicited neighbour advertisements.
@@ -19,13 +19,13 @@ interface <IFNAME> | string | 1.2.21 | An interface with its own rate limit.
 interfaces | words | 1.2.21 | Interfaces that share one rate limit.
 `;
 
-const trackGroupKeywords = keywords`
+const trackGroupKeywords = parseKeywordTable`
 group | words | 2.0.3 | The instances in the track_group. At least one is required. | repeat: first-wins
   | notes: only one group block is allowed; every word is an instance name
 `;
 
 /** The keywords that are valid at the top level of keepalived.conf. */
-export const rootTable = keywords`
+export const rootTable = parseKeywordTable`
 linkbeat_use_polling | flag | <=1.2.1 | Poll link state (MII/ETHTOOL/IOCTL) on every VRRP interface instead of
   relying on netlink events.
   | deprecated | notes: linkbeat_interfaces replaces it

@@ -95,7 +95,7 @@ export interface DirectiveSpec {
 export type DirectiveTable = readonly DirectiveSpec[];
 
 /** The default properties of a keyword, by argument type. A table row can override them. */
-const usual: Readonly<Record<string, Partial<DirectiveSpec>>> = {
+const defaultsByType: Readonly<Record<string, Partial<DirectiveSpec>>> = {
   flag: { default: 'off' },
   bool: { args: '[BOOL]', default: 'false' },
   script: { args: '<SCRIPT> [USER [GROUP]]', default: 'none', repeat: 'first-wins' },
@@ -112,17 +112,17 @@ const usual: Readonly<Record<string, Partial<DirectiveSpec>>> = {
  * `words` in place of the type. One argument is required unless the arguments begin with a square bracket. A line
  * that consists of an interpolated table includes the rows of that table.
  */
-export function keywords(
+export function parseKeywordTable(
   strings: TemplateStringsArray,
   ...tables: readonly DirectiveTable[]
 ): DirectiveTable {
-  return rowsOf(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
+  return splitTableRows(String.raw({ raw: strings }, ...tables.keys())).flatMap((row) => {
     const [head = '', kind = '', since = '', meaning = '', ...cells] = row.split(' | ');
     if (kind === '') return tables[Number(head)] ?? [];
-    const [keyword, args = usual[kind]?.args] = cut(head, ' ');
-    const [body, entry] = cut(kind, ' of ');
+    const [keyword, args = defaultsByType[kind]?.args] = splitAtFirst(head, ' ');
+    const [body, entry] = splitAtFirst(kind, ' of ');
     const hasBraces = body === 'block' || body === 'entries' || body === 'words';
-    const { children, ...facts } = factsOf(cells);
+    const { children, ...facts } = parseNamedCells(cells);
     return {
       keyword,
       body: hasBraces ? body : 'nothing',
@@ -131,7 +131,7 @@ export function keywords(
       repeat: hasBraces ? 'adds-up' : 'last-wins',
       since,
       meaning,
-      ...usual[kind],
+      ...defaultsByType[kind],
       ...(args !== undefined && { args }),
       ...(entry !== undefined && { entry }),
       ...(children !== undefined && { children: tables[Number(children)] }),
@@ -141,14 +141,14 @@ export function keywords(
 }
 
 /** Splits the text of a table into rows. An indented line continues the previous row. */
-export function rowsOf(text: string): string[] {
+export function splitTableRows(text: string): string[] {
   return text.trim().replace(/\n +/g, ' ').split('\n');
 }
 
 /** Parses the named cells of a table row, such as `limits: 1..255` and `deprecated`, into an object. */
-export function factsOf(cells: readonly string[]): Record<string, unknown> {
+export function parseNamedCells(cells: readonly string[]): Record<string, unknown> {
   const facts = cells.map((cell) => {
-    const [name, value = ''] = cut(cell, ': ');
+    const [name, value = ''] = splitAtFirst(cell, ': ');
     if (name === 'deprecated') return [name, true];
     if (name === 'minArgs') return [name, Number(value)];
     return [name, name === 'limits' ? value.split('..').filter(Boolean).map(Number) : value];
@@ -156,7 +156,7 @@ export function factsOf(cells: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(facts);
 }
 
-export function cut(text: string, separator: string): [before: string, after?: string] {
+export function splitAtFirst(text: string, separator: string): [before: string, after?: string] {
   const at = text.indexOf(separator);
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)];
 }

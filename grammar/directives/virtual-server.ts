@@ -1,7 +1,7 @@
-import { type DirectiveTable, keywords } from './spec.ts';
+import { type DirectiveTable, parseKeywordTable } from './spec.ts';
 
 /** The keywords for the destination and source of a health check. All checks that use the network have them. */
-const connectionKeywords = keywords`
+const connectionKeywords = parseKeywordTable`
 connect_ip <ADDR> | addr | 1.2.13 | Address to check. | default: the address of the real server
 connect_port <UINT> | uint | <=1.2.1 | Port to check. | default: the port of the real server
   | limits: 1..65535
@@ -15,7 +15,7 @@ fwmark <UINT> | uint | 1.2.13 | Firewall mark of the check's packets. | default:
 `;
 
 /** The keywords for the timing and retries of a health check. FILE_CHECK and BFD_CHECK do not have them. */
-const repetitionKeywords = keywords`
+const repetitionKeywords = parseKeywordTable`
 retry <UINT> | uint | 1.3.7 | Retries before the server is considered failed.
   | default: from the real server, otherwise 1 (0 for MISC_CHECK, 3 for DNS_CHECK)
 delay_before_retry <DECIMAL> | timer seconds | 1.3.7 | Time to wait before a retry.
@@ -33,7 +33,7 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
  * Returns the connection and timing keywords for a health check that got some of them in other releases than most
  * checks did. `releases` lists the keywords that each release added. `since` is the release for all other keywords.
  */
-function checkerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
+function buildCheckerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
   const own = Object.entries(releases);
   return [...connectionKeywords, ...repetitionKeywords].map((row) => {
     const [release] = own.find(([, words]) => words.split(' ').includes(row.keyword)) ?? [since ?? row.since];
@@ -41,7 +41,7 @@ function checkerKeywords(releases: Readonly<Record<string, string>>, since?: str
   });
 }
 
-const miscCheckKeywords = keywords`
+const miscCheckKeywords = parseKeywordTable`
 ${repetitionKeywords}
 misc_path <SCRIPT> | script | <=1.2.1 | The command. Exit code 0 means up, 1 means down. With misc_dynamic,
     2..255 means up, with the code minus 2 as weight. | minArgs: 0 | default: none; the check is removed
@@ -52,20 +52,20 @@ misc_dynamic | flag | <=1.2.1 | The exit code sets the weight of the server.
 user <USER> [GROUP] | user | 1.3.0 | User that runs the command. | minArgs: 0 | default: script_user
 `;
 
-const smtpCheckKeywords = keywords`
+const smtpCheckKeywords = parseKeywordTable`
 helo_name <NAME> | string | <=1.2.1 | Name for the HELO greeting.
   | minArgs: 0 | default: smtpchecker.keepalived.org
-${checkerKeywords({
+${buildCheckerKeywords({
   '1.2.17': 'connect_ip connect_port bindto bind_port fwmark',
   '<=1.2.1': 'retry delay_before_retry',
 })}
 host | block | <=1.2.1 | One more host to check.
   | deprecated | notes: write further SMTP_CHECK blocks instead; without a connect_timeout it has 0 in 2.2
-  | children: ${checkerKeywords({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
+  | children: ${buildCheckerKeywords({ '<=1.2.1': 'connect_ip', '1.2.13': 'connect_timeout', '1.3.7': 'warmup' })}
 `;
 
-const udpCheckKeywords = keywords`
-${checkerKeywords({}, '2.1.0')}
+const udpCheckKeywords = parseKeywordTable`
+${buildCheckerKeywords({}, '2.1.0')}
 payload <HEX...> | hex | 2.2.0 | Bytes to send. | minArgs: 0 | default: empty | range: spaces allowed
 require_reply [HEX...] | hex | 2.1.0 | Require a reply, or one that matches. | default: no
   | range: x matches any hexadecimal digit
@@ -73,8 +73,8 @@ min_reply_length <UINT> | uint | 2.2.0 | Minimum length of the reply. | default:
 max_reply_length <UINT> | uint | 2.2.0 | Maximum length of the reply. | default: 255 | limits: 0..65535
 `;
 
-const dnsCheckKeywords = keywords`
-${checkerKeywords(
+const dnsCheckKeywords = parseKeywordTable`
+${buildCheckerKeywords(
   { '1.3.7': 'bind_if delay_before_retry warmup delay_loop alpha', '2.0.11': 'log_all_failures' },
   '1.3.0',
 )}
@@ -82,20 +82,20 @@ type A NS CNAME SOA MX TXT AAAA RRSIG DNSKEY | enum | 1.3.0 | Record type to ask
 name <NAME> | string | 1.3.0 | Name to ask for. | default: . (root) | repeat: first-wins
 `;
 
-const fileCheckKeywords = keywords`
+const fileCheckKeywords = parseKeywordTable`
 track_file <NAME> | string | 2.1.0 | The track_file that decides the result.
   | notes: it must be defined earlier in the file
 weight <INT> [reverse / noreverse] | int | 2.1.0 | Multiplier of the file's value. | minArgs: 0
   | default: from track_file | limits: -2147483647..2147483647 | range: releases after 2.2 allow at most 65535
 `;
 
-const bfdCheckKeywords = keywords`
+const bfdCheckKeywords = parseKeywordTable`
 name <NAME> | string | 2.0.0 | The bfd_instance that decides the result. | minArgs: 0
   | notes: it must be defined earlier in the file
 alpha | bool | 2.0.0 | Treat the server as down until the session is up. | default: from the real server
 `;
 
-const urlKeywords = keywords`
+const urlKeywords = parseKeywordTable`
 path <PATH> | string | <=1.2.1 | Path to request. | default: none; the url is ignored
 digest <HEX32> | hex | <=1.2.1 | Expected MD5 of the body.
   | default: none | range: exactly 32 hex digits | repeat: first-wins
@@ -115,8 +115,8 @@ regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | m
 `;
 
 /** The keywords that HTTP_GET and SSL_GET share. These two checks had delay_before_retry before most others. */
-const httpKeywords = keywords`
-${checkerKeywords({ '<=1.2.1': 'delay_before_retry' })}
+const httpKeywords = parseKeywordTable`
+${buildCheckerKeywords({ '<=1.2.1': 'delay_before_retry' })}
 nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry
 virtualhost <NAME> | string | 1.3.6 | Host header of the request. | minArgs: 0 | default: from the real server
 http_protocol 1.0 / 1.1 / 1.0C | enum | 2.0.17 | HTTP version of the request. | minArgs: 0 | default: 1.0
@@ -126,13 +126,13 @@ fast_recovery | bool | 2.0.17 | On recovery test only the url that failed.
 `;
 
 /** The keyword tls_compliant is valid in SSL_GET and in the url blocks of SSL_GET. */
-const tlsCompliant = keywords`
+const tlsCompliant = parseKeywordTable`
 tls_compliant | bool | 2.2.8 | Require that the server closes TLS as the standard says. | notes: SSL_GET only
 `;
 const ofChecker = tlsCompliant.map((row) => ({ ...row, default: 'checker' }));
 
 /** Builds the keyword table of HTTP_GET or SSL_GET from the extra keywords of the check and of its url block. */
-const requestKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => keywords`
+const buildHttpCheckKeywords = (own: DirectiveTable, ofUrl: DirectiveTable) => parseKeywordTable`
 ${httpKeywords}
 ${own}
 url | block | <=1.2.1 | A request and the answer that is expected. | notes: at least one url is required
@@ -140,24 +140,24 @@ url | block | <=1.2.1 | A request and the answer that is expected. | notes: at l
 `;
 
 /** The health checks that a real_server can have. */
-const checks = keywords`
+const checks = parseKeywordTable`
 MISC_CHECK | block | <=1.2.1 | Health check that runs a command. | children: ${miscCheckKeywords}
 SMTP_CHECK | block | <=1.2.1 | Health check that opens an SMTP session. | children: ${smtpCheckKeywords}
 TCP_CHECK | block | <=1.2.1 | Health check that opens a TCP connection.
-  | children: ${checkerKeywords({ '1.2.20': 'retry delay_before_retry' })}
+  | children: ${buildCheckerKeywords({ '1.2.20': 'retry delay_before_retry' })}
 PING_CHECK | block | 2.1.0 | Health check that sends an ICMP echo request (ping).
-  | children: ${checkerKeywords({}, '2.1.0')}
+  | children: ${buildCheckerKeywords({}, '2.1.0')}
 UDP_CHECK | block | 2.1.0 | Health check that sends a UDP packet. | children: ${udpCheckKeywords}
 HTTP_GET | block | <=1.2.1 | Health check that sends HTTP requests. | notes: needs a url
-  | children: ${requestKeywords([], [])}
+  | children: ${buildHttpCheckKeywords([], [])}
 SSL_GET | block | <=1.2.1 | Health check that sends HTTPS requests. | notes: needs a url
-  | children: ${requestKeywords(tlsCompliant, ofChecker)}
+  | children: ${buildHttpCheckKeywords(tlsCompliant, ofChecker)}
 DNS_CHECK | block | 1.3.0 | Health check that sends a DNS query. | children: ${dnsCheckKeywords}
 FILE_CHECK | block | 2.1.0 | Health check that reads a tracked file. | children: ${fileCheckKeywords}
 BFD_CHECK | block | 2.0.0 | Health check that uses the state of a BFD session. | children: ${bfdCheckKeywords}
 `;
 
-const realServerKeywords = keywords`
+const realServerKeywords = parseKeywordTable`
 weight <UINT> | uint | <=1.2.1 | Relative share of the connections that this server gets.
   | default: from the virtual server | limits: 0..2147483647 | range: releases after 2.2 allow at most 65535
 lvs_method see lb_kind | tokens | 1.3.6 | How packets reach the real server.
@@ -189,14 +189,14 @@ snmp_name <NAME> | string | 2.2.3 | Name shown by SNMP. | minArgs: 0 | default: 
 ${checks}
 `;
 
-export const sslKeywords = keywords`
+export const sslKeywords = parseKeywordTable`
 password <STRING> | string | <=1.2.1 | Password of the private key. | minArgs: 0 | default: none
 ca <PATH> | path | <=1.2.1 | File of accepted certification authorities. | minArgs: 0 | default: none
 certificate <PATH> | path | <=1.2.1 | File of the client certificate. | minArgs: 0 | default: none
 key <PATH> | path | <=1.2.1 | File of the private key. | minArgs: 0 | default: none
 `;
 
-export const virtualServerKeywords = keywords`
+export const virtualServerKeywords = parseKeywordTable`
 ip_family inet / inet6 | enum | 1.2.20 | Address family of a service given by fwmark.
   | default: derived from the servers
 protocol TCP / UDP / SCTP | enum | <=1.2.1 | Transport protocol of the service.

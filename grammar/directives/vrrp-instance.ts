@@ -1,6 +1,6 @@
-import { keywords } from './spec.ts';
+import { parseKeywordTable } from './spec.ts';
 
-export const vrrpSyncGroupKeywords = keywords`
+export const vrrpSyncGroupKeywords = parseKeywordTable`
 group | words | <=1.2.1 | Instances that change state together. Keepalived logs unknown names and ignores
     them. | repeat: first-wins
   | notes: a second group block is skipped, and its } closes the sync group; several names may share a line;
@@ -28,7 +28,7 @@ sync_group_tracking_weight | flag | 2.0.0 | Let the weights of tracked objects c
 notify_priority_changes | bool | 2.2.0 | Default of notify_priority_changes for the members. | default: from global_defs
 `;
 
-export const vrrpScriptKeywords = keywords`
+export const vrrpScriptKeywords = parseKeywordTable`
 script <SCRIPT> | script | <=1.2.1 | The command. Exit code 0 means success. | minArgs: 0
   | default: none; the block is removed
   | range: only the first word or quoted string is used; it is split like a shell command, but no shell runs
@@ -53,7 +53,7 @@ init_fail | flag | 1.3.2 | Treat the script as failed until its first results.
   | notes: no effect in 2.x: the later track_script entry resets it, and one success is enough
 `;
 
-export const vrrpTrackProcessKeywords = keywords`
+export const vrrpTrackProcessKeywords = parseKeywordTable`
 process <PATH or NAME> [ARG]... | string | 2.0.11 | Name or path of the process to track.
   | default: none; the block is removed | repeat: first-wins
   | notes: arguments turn on full_command, and must match exactly
@@ -76,7 +76,7 @@ full_command | flag | 2.0.11 | Match the full command line instead of the proces
   | notes: otherwise the first 15 characters of the process name are compared
 `;
 
-export const trackFileKeywords = keywords`
+export const trackFileKeywords = parseKeywordTable`
 file <PATH> | path | 2.1.0 | File to monitor. Its content starts with an integer. | minArgs: 0
   | default: none; the block is removed | repeat: first-wins
   | notes: the directory must exist, and must not be read-only or on a file system such as NFS, FUSE, SMB or
@@ -88,7 +88,7 @@ init_file [INT] [overwrite] | tokens | 2.1.0 | Create (or overwrite) the file wi
   | default: not created
 `;
 
-export const bfdInstanceKeywords = keywords`
+export const bfdInstanceKeywords = parseKeywordTable`
 source_ip <ADDR> | addr | 2.0.0 | Local address of the session. | default: unset
 neighbor_ip <ADDR> | addr | 2.0.0 | Address of the neighbour. | default: none; required
 neighbour_ip <ADDR> | addr | 2.0.0 | Another spelling of neighbor_ip: the peer address. | aliasOf: neighbor_ip
@@ -110,7 +110,7 @@ checker | flag | 2.0.0 | Send events to checkers only (unless vrrp is given too)
 `;
 
 /** The instance keywords that decide which node becomes master, and when. */
-const electionKeywords = keywords`
+const electionKeywords = parseKeywordTable`
 state MASTER / BACKUP | enum | <=1.2.1 | Initial state. The priorities decide the election. MASTER only
     disables nopreempt and preempt_delay. | default: BACKUP (MASTER if priority 255)
   | range: upper case only; for any other word, Keepalived logs an error and uses BACKUP
@@ -164,7 +164,7 @@ track_bfd | entries of track | 2.0.0 | bfd_instances to track.
   | notes: the bfd_instance must be defined earlier in the file
 `;
 
-const authenticationKeywords = keywords`
+const authenticationKeywords = parseKeywordTable`
 auth_type PASS / AH | enum | <=1.2.1 | Kind of authentication. | default: none | range: upper case only
   | notes: AH works only with IPv4, and makes the instance start as BACKUP
 auth_pass <STRING> | string | <=1.2.1 | Shared password. | default: none
@@ -172,7 +172,7 @@ auth_pass <STRING> | string | <=1.2.1 | Shared password. | default: none
     authentication
 `;
 
-const authHmacKeywords = keywords`
+const authHmacKeywords = parseKeywordTable`
 key <ID 1..255> <STRING / hex:HEX / file:PATH> | tokens | 2.4.0 | A key and its number.
   | range: 32..64 bytes | repeat: adds-up
 active_key <ID> | uint | 2.4.0 | Key used for sending. | limits: 1..255 | notes: the key must be defined
@@ -184,7 +184,7 @@ mode enforce / permissive / receive-only | enum | 2.4.0 | How strictly the exten
 `;
 
 /** The instance keywords that control how adverts are sent: interface, addresses, virtual MAC, authentication. */
-const transportKeywords = keywords`
+const transportKeywords = parseKeywordTable`
 interface <IFNAME> | string | <=1.2.1 | Interface on which adverts are sent. By default, it also holds the
     VIPs and is tracked. | default: none; required, except for unicast with unicast_src_ip
   | range: at most 15 characters; not the loopback interface
@@ -235,7 +235,7 @@ auth_hmac | block | 2.4.0 | HMAC extension of adverts. | notes: replaces authent
 `;
 
 /** The instance keywords for the master's VIPs, routes and rules, and for gratuitous ARP. */
-const addressKeywords = keywords`
+const addressKeywords = parseKeywordTable`
 virtual_ipaddress | entries of address | <=1.2.1 | Virtual IP addresses (VIPs) that the master holds and lists
     in its adverts. The first one sets the address family.
   | notes: up to 2.3.2 a repeated address is kept twice; later releases drop the second entry
@@ -270,7 +270,7 @@ lvs_sync_daemon_interface <IFNAME> | string | <=1.2.1 | Bind the IPVS sync daemo
 `;
 
 /** The instance keywords that configure notifications about state changes. */
-const stateNotificationKeywords = keywords`
+const stateNotificationKeywords = parseKeywordTable`
 notify_backup | script | <=1.2.1 | Command run on entering BACKUP.
 notify_master | script | <=1.2.1 | Command run on entering MASTER.
 notify_fault | script | <=1.2.1 | Command run on entering FAULT.
@@ -286,7 +286,7 @@ notify_priority_changes | bool | 2.0.16 | Write priority changes to the FIFOs.
   | default: from the sync group, then from global_defs, otherwise false
 `;
 
-export const vrrpInstanceKeywords = keywords`
+export const vrrpInstanceKeywords = parseKeywordTable`
 ${electionKeywords}
 ${transportKeywords}
 ${addressKeywords}

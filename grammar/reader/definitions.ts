@@ -3,12 +3,12 @@ import { entryIn } from '../source/grouped.ts';
 import { isAtLeast, type Release } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  concatMapped,
-  expandedText,
+  concatMappedTexts,
+  createExpandedText,
   limits,
   type MappedText,
-  mappedSpan,
-  sliceMapped,
+  sliceMappedText,
+  sourceSpanOf,
 } from './logical-text.ts';
 
 interface DefinitionScope {
@@ -32,11 +32,12 @@ interface Substituted {
 
 const definitionLine = /^\$([A-Za-z_][A-Za-z0-9_]*)=[ \t]*(.*)$/s;
 // Keepalived replaces ${NAME} anywhere, but $NAME only before a space, a comma, a `)` or the end of the line.
-const use = /\$(?:\{([A-Za-z_][A-Za-z0-9_]*)((?:[ \t]+-?\w+)*)\}|([A-Za-z_][A-Za-z0-9_]*)(?=[ \t,)]|$))/;
+const definitionUsePattern =
+  /\$(?:\{([A-Za-z_][A-Za-z0-9_]*)((?:[ \t]+-?\w+)*)\}|([A-Za-z_][A-Za-z0-9_]*)(?=[ \t,)]|$))/;
 const unrecognisedUse = /\$([A-Za-z_][A-Za-z0-9_]*)(?![A-Za-z0-9_ \t,)]|$)/;
 
 /** Parses a `$NAME=value` line. Returns undefined if the line is not a definition. */
-export function definitionOf(line: string): { name: string; value: string } | undefined {
+export function parseDefinition(line: string): { name: string; value: string } | undefined {
   const match = definitionLine.exec(line);
   return match?.[1] === undefined ? undefined : { name: match[1], value: match[2] ?? '' };
 }
@@ -45,42 +46,45 @@ export function definitionOf(line: string): { name: string; value: string } | un
  * Expands the definitions that a line uses, and repeats this until none is left, as Keepalived does. Undefined names
  * stay unchanged.
  */
-export function substitute(line: MappedText, scope: DefinitionScope): Substituted {
+export function expandDefinitions(line: MappedText, scope: DefinitionScope): Substituted {
   const diagnostics: Diagnostic[] = [];
   let current = line;
   let searchFrom = 0;
   for (let count = 0; ; count++) {
-    const match = use.exec(current.text.slice(searchFrom));
+    const match = definitionUsePattern.exec(current.text.slice(searchFrom));
     if (!match) break;
     const start = searchFrom + match.index;
     const end = start + match[0].length;
-    const at = mappedSpan(current, start, end);
+    const at = sourceSpanOf(current, start, end);
     if (count >= limits.substitutionsPerLine || current.text.length > limits.expandedLineCharacters) {
       const limit =
         count >= limits.substitutionsPerLine
           ? `${limits.substitutionsPerLine} definitions are substituted`
           : `${limits.expandedLineCharacters} characters result from definitions`;
-      diagnostics.push(selfReference(line.text, scope.definitions, at) ?? lineTooLarge(limit, at));
-      return { line: sliceMapped(current, 0, 0), following: [], diagnostics };
+      diagnostics.push(
+        reportSelfReference(line.text, scope.definitions, at) ?? reportLineTooLarge(limit, at),
+      );
+      return { line: sliceMappedText(current, 0, 0), following: [], diagnostics };
     }
     const name = match[1] ?? match[3] ?? '';
-    const replacement = replacementFor(name, match[2] ?? '', scope, at, diagnostics);
+    const replacement = resolveDefinition(name, match[2] ?? '', scope, at, diagnostics);
     if (replacement === undefined || (replacement.length > 1 && end !== current.text.length)) {
-      if (replacement === undefined && match[1] !== undefined) diagnostics.push(undefinedUse(match[0], at));
+      if (replacement === undefined && match[1] !== undefined)
+        diagnostics.push(reportUndefinedDefinition(match[0], at));
       searchFrom = end;
       continue;
     }
     const [first = '', ...rest] = replacement;
-    const head = sliceMapped(current, 0, start);
-    current = concatMapped([head, expandedText(first, at), sliceMapped(current, end)]);
+    const head = sliceMappedText(current, 0, start);
+    current = concatMappedTexts([head, createExpandedText(first, at), sliceMappedText(current, end)]);
     if (rest.length > 0)
-      return { line: current, following: rest.map((text) => expandedText(text, at)), diagnostics };
+      return { line: current, following: rest.map((text) => createExpandedText(text, at)), diagnostics };
     searchFrom = start;
   }
   const missed = unrecognisedUse.exec(current.text);
   if (missed?.[1] !== undefined && scope.definitions.has(missed[1])) {
     diagnostics.push(
-      notSubstituted(missed[1], mappedSpan(current, missed.index, missed.index + missed[0].length)),
+      reportNotSubstituted(missed[1], sourceSpanOf(current, missed.index, missed.index + missed[0].length)),
     );
   }
   return { line: current, following: [], diagnostics };
@@ -98,7 +102,7 @@ const standardNames: Readonly<
   _ENV: ['2.4.0', () => ''],
 };
 
-function replacementFor(
+function resolveDefinition(
   name: string,
   parameters: string,
   scope: DefinitionScope,
@@ -131,12 +135,12 @@ function replacementFor(
 }
 
 /** Returns an error if a definition that the line uses refers to itself, and undefined otherwise. */
-export function selfReference(
+export function reportSelfReference(
   line: string,
   definitions: DefinitionScope['definitions'],
   at: Span,
 ): Diagnostic | undefined {
-  const name = findCycle(line, definitions);
+  const name = findDefinitionCycle(line, definitions);
   if (name === undefined) return undefined;
   return report(readerFindings.definitionLoop, {
     summary: `\${${name}} refers to itself`,
@@ -147,8 +151,8 @@ export function selfReference(
 }
 
 /** Returns the name of a self-referencing definition that the line uses, directly or through other definitions. */
-function findCycle(line: string, definitions: DefinitionScope['definitions']): string | undefined {
-  const everyUse = new RegExp(use, 'g');
+function findDefinitionCycle(line: string, definitions: DefinitionScope['definitions']): string | undefined {
+  const everyUse = new RegExp(definitionUsePattern, 'g');
   const namesIn = (texts: readonly string[]) =>
     texts.flatMap((text) => [...text.matchAll(everyUse)].map((match) => match[1] ?? match[3] ?? ''));
   const states = new Map<string, 'open' | 'done'>();
@@ -168,7 +172,7 @@ function findCycle(line: string, definitions: DefinitionScope['definitions']): s
   return undefined;
 }
 
-function lineTooLarge(limit: string, at: Span): Diagnostic {
+function reportLineTooLarge(limit: string, at: Span): Diagnostic {
   return report(readerFindings.expansionTooLarge, {
     summary: `the line becomes too large here: more than ${limit}`,
     detail: 'This is a limit of kp2pcm. Keepalived itself reads at most 1023 bytes per line.',
@@ -177,7 +181,7 @@ function lineTooLarge(limit: string, at: Span): Diagnostic {
   });
 }
 
-function undefinedUse(use: string, at: Span): Diagnostic {
+function reportUndefinedDefinition(use: string, at: Span): Diagnostic {
   return report(readerFindings.undefinedDefinition, {
     summary: `${use} is not defined at this point`,
     detail: 'Keepalived does not replace the name. Outside quotes, it reads the braces as a block.',
@@ -186,7 +190,7 @@ function undefinedUse(use: string, at: Span): Diagnostic {
   });
 }
 
-function notSubstituted(name: string, at: Span): Diagnostic {
+function reportNotSubstituted(name: string, at: Span): Diagnostic {
   return report(readerFindings.definitionNotSubstituted, {
     summary: `$${name} is not substituted here`,
     detail: `Keepalived replaces $${name} only before a space, a comma, a ) or the end of the line. Here the text stays unchanged.`,
@@ -214,11 +218,12 @@ export function parseSequence(line: string) {
   if (close < 0) return 'the closing parenthesis is missing';
   const parameters = line.slice(head[0].length, close);
   const textStart = close + 1 + (/^[ \t]*/.exec(line.slice(close + 1))?.[0].length ?? 0);
-  const rounds = head[1] === 'LST' ? listRounds(parameters) : numberRounds(parameters, head[1] === 'SEQx');
+  const rounds =
+    head[1] === 'LST' ? expandValueList(parameters) : expandNumberSequence(parameters, head[1] === 'SEQx');
   return typeof rounds === 'string' ? rounds : { rounds, textStart };
 }
 
-function numberRounds(parameters: string, hexadecimal: boolean): Round[] | string {
+function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[] | string {
   const [name = '', ...bounds] = parameters.split(',').map((part) => part.trim());
   if (name === '') return 'a name must come first';
   const numbers = bounds.map(parseInteger);
@@ -240,9 +245,9 @@ function numberRounds(parameters: string, hexadecimal: boolean): Round[] | strin
   return rounds;
 }
 
-function listRounds(parameters: string): Round[] | string {
-  const items = splitItems(parameters);
-  const [names, ...values] = items?.map(membersOf) ?? [];
+function expandValueList(parameters: string): Round[] | string {
+  const items = splitListItems(parameters);
+  const [names, ...values] = items?.map(splitBracedGroup) ?? [];
   if (!names || values.length === 0) return 'names and values must follow, with commas between them';
   const rounds: Round[] = [];
   for (const members of values) {
@@ -255,7 +260,7 @@ function listRounds(parameters: string): Round[] | string {
 }
 
 /** Splits a list at the commas outside braces. Items may be empty. Returns undefined if a brace is misplaced. */
-function splitItems(parameters: string): string[] | undefined {
+function splitListItems(parameters: string): string[] | undefined {
   const items: string[] = [];
   let rest = parameters;
   for (;;) {
@@ -268,7 +273,7 @@ function splitItems(parameters: string): string[] | undefined {
   }
 }
 
-function membersOf(item: string): string[] {
+function splitBracedGroup(item: string): string[] {
   const inner = /^\{(.*)\}$/s.exec(item)?.[1];
   return inner === undefined ? [item] : inner.split(',').map((member) => member.trim());
 }
@@ -292,14 +297,16 @@ export function expandBraces(pattern: string): string[] {
   const open = [pattern];
   while (open.length > 0 && open.length + done.length <= bracesLimit) {
     const next = open.shift() ?? '';
-    const group = firstBraces(next);
+    const group = findFirstBraceGroup(next);
     if (!group) done.push(next);
     else open.unshift(...group.alternatives.map((part) => group.before + part + group.after));
   }
   return done;
 }
 
-function firstBraces(text: string): { before: string; alternatives: string[]; after: string } | undefined {
+function findFirstBraceGroup(
+  text: string,
+): { before: string; alternatives: string[]; after: string } | undefined {
   for (let start = text.indexOf('{'); start >= 0; start = text.indexOf('{', start + 1)) {
     if (text[start - 1] === '\\') continue;
     const alternatives: string[] = [];

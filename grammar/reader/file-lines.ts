@@ -1,15 +1,15 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
-import { isAtLeast, optionFor, type Release } from '../source/release.ts';
+import { isAtLeast, type Release, toKeepalivedOptionValue } from '../source/release.ts';
 import { readerFindings } from './findings.ts';
 import {
-  concatMapped,
-  expandedText,
+  concatMappedTexts,
+  createExpandedText,
+  createVerbatimText,
   limits,
   type MappedText,
-  mappedSpan,
-  sliceMapped,
-  verbatimText,
+  sliceMappedText,
+  sourceSpanOf,
 } from './logical-text.ts';
 
 /**
@@ -21,9 +21,9 @@ import {
  */
 export function stripComment(line: MappedText, release: Release) {
   const { text } = line;
-  if (!isAtLeast(release, '1.2.20')) return { line: withoutCommentWord(line) };
+  if (!isAtLeast(release, '1.2.20')) return { line: stripCommentInOldReleases(line) };
   // Most lines have no comment sign and no backslash, so they only need to be trimmed.
-  if (!/[#!\\]/.test(text)) return { line: trimmed(line) };
+  if (!/[#!\\]/.test(text)) return { line: trimBlanks(line) };
   const escapes = isAtLeast(release, '2.0.0');
   const kept: MappedText[] = [];
   let [from, comment, quoted, continued] = [0, -1, false, false];
@@ -33,25 +33,25 @@ export function stripComment(line: MappedText, release: Release) {
     else if (sign === '"') quoted = !quoted;
     else if (!quoted && (sign === '#' || sign === '!')) comment = index;
     else if (!quoted && (sign === '\\#' || sign === '\\!')) {
-      kept.push(sliceMapped(line, from, index));
+      kept.push(sliceMappedText(line, from, index));
       from = index + 1;
     }
   }
   const end = comment >= 0 ? comment : continued ? text.length - 1 : text.length;
-  const body = trimmed(concatMapped([...kept, sliceMapped(line, from, end)]));
-  const backslash = () => expandedText('\\', mappedSpan(line, text.length - 1));
+  const body = trimBlanks(concatMappedTexts([...kept, sliceMappedText(line, from, end)]));
+  const buildBackslash = () => createExpandedText('\\', sourceSpanOf(line, text.length - 1));
   return {
-    line: continued ? concatMapped([body, backslash()]) : body,
-    remark: comment < 0 ? undefined : cutRemark(line, comment),
+    line: continued ? concatMappedTexts([body, buildBackslash()]) : body,
+    remark: comment < 0 ? undefined : reportTruncatingComment(line, comment),
   };
 }
 
 /** Returns a warning if a comment sign cuts off a password or a word, and undefined for an ordinary comment. */
-function cutRemark(line: MappedText, comment: number): Diagnostic | undefined {
+function reportTruncatingComment(line: MappedText, comment: number): Diagnostic | undefined {
   const [before, after] = [line.text.slice(0, comment), line.text.slice(comment + 1)];
   const startsWord = /(?:^|[ \t])$/.test(before);
   if (startsWord && /^(?:[ \t]|$)/.test(after)) return undefined;
-  const [sign, at] = [line.text[comment], mappedSpan(line, comment, comment + 1)];
+  const [sign, at] = [line.text[comment], sourceSpanOf(line, comment, comment + 1)];
   if (/^[^"#!]*\bauth_pass[ \t]+[^" \t#!\\]*$/.test(before))
     return report(readerFindings.passwordCut, {
       summary: `'${sign}' starts a comment: ${startsWord ? 'there is no password' : 'the password ends before it'}`,
@@ -71,18 +71,18 @@ function cutRemark(line: MappedText, comment: number): Diagnostic | undefined {
 }
 
 /** Removes spaces and tabs from both ends. A regular expression would need quadratic time for long runs of spaces. */
-function trimmed(line: MappedText): MappedText {
+function trimBlanks(line: MappedText): MappedText {
   const { text } = line;
   let [start, end] = [0, text.length];
   while (start < end && isBlank(text.charCodeAt(start))) start++;
   while (end > start && isBlank(text.charCodeAt(end - 1))) end--;
-  return sliceMapped(line, start, end);
+  return sliceMappedText(line, start, end);
 }
 
 /** Removes a comment as releases up to 1.2.19 do: it must start at the beginning of a word, even in quotes. */
-function withoutCommentWord(line: MappedText): MappedText {
+function stripCommentInOldReleases(line: MappedText): MappedText {
   const comment = /(?:^|[ \t\f\v\r"])[#!]/.exec(line.text);
-  return trimmed(comment ? sliceMapped(line, 0, comment.index + comment[0].length - 1) : line);
+  return trimBlanks(comment ? sliceMappedText(line, 0, comment.index + comment[0].length - 1) : line);
 }
 
 const isBlank = (code: number) => code === 0x20 || code === 0x09;
@@ -98,11 +98,11 @@ interface BracedLine {
 }
 
 /** Splits a line at its first brace outside quotes, as Keepalived does since 1.4. */
-export function cutAtBrace(line: MappedText): BracedLine {
+export function splitAtFirstBrace(line: MappedText): BracedLine {
   const brace = /^(?:[^"{}]+|"[^"]*"?)*/.exec(line.text)?.[0].length ?? 0;
   if (brace === line.text.length) return { lines: [line] };
-  const lines = [trimmed(sliceMapped(line, 0, brace)), sliceMapped(line, brace, brace + 1)];
-  return { lines, rest: trimmed(sliceMapped(line, brace + 1)) };
+  const lines = [trimBlanks(sliceMappedText(line, 0, brace)), sliceMappedText(line, brace, brace + 1)];
+  return { lines, rest: trimBlanks(sliceMappedText(line, brace + 1)) };
 }
 
 /**
@@ -110,39 +110,42 @@ export function cutAtBrace(line: MappedText): BracedLine {
  * only if it is the first word of its line. A block starts at its keyword, with or without a {. Words after the { on
  * the same line are dropped.
  */
-export function bracesBefore14(line: MappedText): BracedLine {
+export function splitBracesInOldReleases(line: MappedText): BracedLine {
   const { text } = line;
   const closing = /^\}(?=[ \t\f\v\r]|$)/.exec(text);
   if (closing) {
-    const brace = sliceMapped(line, 0, 1);
+    const brace = sliceMappedText(line, 0, 1);
     return { lines: [brace], ...(text.length > 1 && { odd: { form: 'closingBrace', at: line } }) };
   }
   // The opening brace is the first { that is outside double quotes and is a separate word.
   const found = [...text.matchAll(/"[^"]*"?|(?<![^ \t\f\v\r])\{(?![^ \t\f\v\r])/g)];
   const opening = found.find(([word]) => word === '{')?.index ?? -1;
   if (opening >= 0) {
-    const lines = [trimmed(sliceMapped(line, 0, opening)), sliceMapped(line, opening, opening + 1)];
-    const dropped = trimmed(sliceMapped(line, opening + 1));
+    const lines = [
+      trimBlanks(sliceMappedText(line, 0, opening)),
+      sliceMappedText(line, opening, opening + 1),
+    ];
+    const dropped = trimBlanks(sliceMappedText(line, opening + 1));
     return { lines, ...(dropped.text !== '' && { odd: { form: 'oneLineBlock', at: dropped } }) };
   }
   if (/[^ \t"]\{$/.test(text)) {
-    const brace = sliceMapped(line, text.length - 1);
+    const brace = sliceMappedText(line, text.length - 1);
     return { lines: [line, brace], odd: { form: 'gluedBrace', at: line } };
   }
   // These releases read a } at the end of a line as an ordinary word. Quoting it makes our parser do the same.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
-  const at = mappedSpan(line, text.length - 1);
-  const kept = concatMapped([sliceMapped(line, 0, text.length - 1), expandedText('"}"', at)]);
+  const at = sourceSpanOf(line, text.length - 1);
+  const kept = concatMappedTexts([sliceMappedText(line, 0, text.length - 1), createExpandedText('"}"', at)]);
   return { lines: [kept], odd: { form: 'closingBrace', at: line } };
 }
 
 /** Returns the lines of one file one by one, each with its position. */
-export type FileCursor = ReturnType<typeof cursorOf>;
+export type FileCursor = ReturnType<typeof createLineCursor>;
 
 /** Creates a cursor that splits a file into lines as Keepalived does: at line feeds, and when its buffer is full. */
-export function cursorOf(name: string, content: FileContent & { kind: 'text' }, release: Release) {
+export function createLineCursor(name: string, content: FileContent & { kind: 'text' }, release: Release) {
   const { text } = content;
-  const bytes = bufferBytes(release);
+  const bytes = getLineBufferSize(release);
   let offset = 0;
   let line = 0;
   let rest: { text: string; column: number } | undefined;
@@ -156,11 +159,11 @@ export function cursorOf(name: string, content: FileContent & { kind: 'text' }, 
         line++;
       }
       const { text: unread, column } = rest;
-      const taken = fitting(unread, bytes);
+      const taken = countCharactersThatFit(unread, bytes);
       rest = taken < unread.length ? { text: unread.slice(taken), column: column + taken } : undefined;
       const [piece = '', afterNul] = unread.slice(0, taken).split('\0', 2);
       const isDropped = (rest !== undefined || afterNul !== undefined) && dropsBadLines(release);
-      if (!isDropped) return verbatimText(piece.replace(/\r+$/, ''), name, line, column);
+      if (!isDropped) return createVerbatimText(piece.replace(/\r+$/, ''), name, line, column);
     }
     return undefined;
   };
@@ -168,7 +171,7 @@ export function cursorOf(name: string, content: FileContent & { kind: 'text' }, 
 }
 
 /** Returns how many characters of a line fit into a buffer of `most` bytes. */
-export function fitting(text: string, most: number): number {
+export function countCharactersThatFit(text: string, most: number): number {
   // A UTF-16 code unit needs at most three bytes in UTF-8, so a short line fits without counting.
   if (text.length * 3 <= limits.lineBytes) return text.length;
   let bytes = 0;
@@ -186,7 +189,7 @@ export function dropsBadLines(release: Release): boolean {
 }
 
 /** Returns how many bytes of a line Keepalived reads at a time. */
-export function bufferBytes(release: Release): number {
+export function getLineBufferSize(release: Release): number {
   return dropsBadLines(release) ? limits.lineBytes : limits.lineBytes + 1;
 }
 
@@ -234,16 +237,16 @@ const forms = {
 export type FormName = keyof typeof forms;
 
 /** True if the line reader of the release supports the syntax feature. */
-export function takes(release: Release, form: FormName): boolean {
+export function supportsSyntax(release: Release, form: FormName): boolean {
   return isAtLeast(release, forms[form].since);
 }
 
-export function formNotKnown(release: Release, form: FormName, at: Span): Diagnostic {
+export function reportUnsupportedSyntax(release: Release, form: FormName, at: Span): Diagnostic {
   const { name, since, before } = forms[form];
   return report(readerFindings.formNotKnown, {
     summary: `keepalived ${release} does not know ${name}: it was added in ${since}`,
     detail: before,
     at,
-    help: `use --keepalived ${optionFor(since)} if the host runs such a release`,
+    help: `use --keepalived ${toKeepalivedOptionValue(since)} if the host runs such a release`,
   });
 }

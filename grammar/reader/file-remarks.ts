@@ -1,17 +1,17 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
 import type { FileContent } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
-import { bufferBytes, dropsBadLines, fitting } from './file-lines.ts';
+import { countCharactersThatFit, dropsBadLines, getLineBufferSize } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 
 type Text = FileContent & { kind: 'text' };
 
 /** Checks a whole file for a wrong encoding, a byte order mark, an overlong line and NUL bytes. */
-export function remarksOn(name: string, content: Text, release: Release): Diagnostic[] {
+export function checkFileContent(name: string, content: Text, release: Release): Diagnostic[] {
   const { text } = content;
-  const remarks = content.encoding === 'latin1' ? [foreignRemark(name, content)] : [];
+  const remarks = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
   if (text.startsWith('\uFEFF')) {
-    const at = placeIn(name, text, 0);
+    const at = spanAtOffset(name, text, 0);
     remarks.push(
       report(readerFindings.byteOrderMark, {
         summary: `${name} starts with a byte order mark`,
@@ -23,9 +23,9 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
     );
   }
   const drops = dropsBadLines(release);
-  const long = firstLongLine(text, bufferBytes(release));
+  const long = findFirstLongLine(text, getLineBufferSize(release));
   if (long !== undefined) {
-    const at = placeIn(name, text, long);
+    const at = spanAtOffset(name, text, long);
     remarks.push(
       report(drops ? readerFindings.lineDropped : readerFindings.lineTooLong, {
         summary: `line ${at.line} of ${name} is longer than Keepalived's buffer`,
@@ -39,7 +39,7 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
   }
   const nul = text.indexOf('\0');
   if (nul >= 0) {
-    const at = placeIn(name, text, nul);
+    const at = spanAtOffset(name, text, nul);
     remarks.push(
       report(readerFindings.nulByte, {
         summary: `line ${at.line} of ${name} contains a NUL byte`,
@@ -53,7 +53,7 @@ export function remarksOn(name: string, content: Text, release: Release): Diagno
 }
 
 /** Returns the line and column of the character at an offset in a file. */
-function placeIn(file: string, text: string, offset: number): Span {
+function spanAtOffset(file: string, text: string, offset: number): Span {
   const before = text.slice(0, offset).split('\n');
   const [line, column] = [before.length, (before.at(-1)?.length ?? 0) + 1];
   return { file, line, column, endLine: line, endColumn: column + 1 };
@@ -63,11 +63,11 @@ function placeIn(file: string, text: string, offset: number): Span {
  * Reports bytes that are not UTF-8. In a comment they are harmless and get a note. In a value they get a warning,
  * because the generated scripts are UTF-8 and would contain different bytes.
  */
-function foreignRemark(name: string, { text, foreignAt = [] }: Text): Diagnostic {
+function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: Text): Diagnostic {
   const inValue = foreignAt.find(
     (offset) => !/[#!]/.test(text.slice(text.lastIndexOf('\n', offset) + 1, offset)),
   );
-  const at = placeIn(name, text, inValue ?? foreignAt[0] ?? 0);
+  const at = spanAtOffset(name, text, inValue ?? foreignAt[0] ?? 0);
   if (inValue === undefined)
     return report(readerFindings.notUtf8, {
       summary: `${name} is not entirely UTF-8; the other bytes are read as Latin-1`,
@@ -83,11 +83,11 @@ function foreignRemark(name: string, { text, foreignAt = [] }: Text): Diagnostic
 }
 
 /** Returns the offset of the first line that is longer than `bytes`, or undefined if there is none. */
-function firstLongLine(text: string, bytes: number): number | undefined {
+function findFirstLongLine(text: string, bytes: number): number | undefined {
   for (let start = 0; start < text.length; ) {
     const feed = text.indexOf('\n', start);
     const end = feed < 0 ? text.length : feed;
-    if (fitting(text.slice(start, end), bytes) < end - start) return start;
+    if (countCharactersThatFit(text.slice(start, end), bytes) < end - start) return start;
     start = end + 1;
   }
   return undefined;

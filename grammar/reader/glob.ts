@@ -27,31 +27,31 @@ function matchPath(pattern: string, directories: Directories): string[] {
   let found = [absolute ? '/' : ''];
   segments.forEach((segment, index) => {
     const last = index === segments.length - 1;
-    const matches = segmentMatcher(segment);
+    const matches = createSegmentMatcher(segment);
     found = found.flatMap((directory) => {
       if (typeof matches === 'string') {
-        const path = join(directory, matches);
+        const path = joinPath(directory, matches);
         return !last || directories.exists(path) ? [path] : [];
       }
       const paths = directories
         .list(directory)
         .filter(matches)
-        .map((name) => join(directory, name));
+        .map((name) => joinPath(directory, name));
       return last ? paths : paths.filter((path) => directories.isDirectory(path));
     });
   });
   return segments.length === 0 ? [] : found.sort(compareText);
 }
 
-function join(directory: string, name: string): string {
+function joinPath(directory: string, name: string): string {
   if (directory === '' || directory === '/') return directory + name;
   return `${directory}/${name}`;
 }
 
 /** Returns a predicate that matches file names against a path segment, or the plain name if it has no wildcard. */
-function segmentMatcher(segment: string): string | ((name: string) => boolean) {
+function createSegmentMatcher(segment: string): string | ((name: string) => boolean) {
   if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
-  const pattern = patternOf(segment);
+  const pattern = globToRegExp(segment);
   const dotted = /^\\?\./.test(segment);
   return (name) => (dotted || !name.startsWith('.')) && pattern.test(name);
 }
@@ -62,13 +62,13 @@ function segmentMatcher(segment: string): string | ((name: string) => boolean) {
  */
 const signs = /\\(.)|\[([!^]?)(\]?(?:\[:[a-z]+:\]|[^\]])*)\]|./gsu;
 
-function patternOf(segment: string): RegExp {
+function globToRegExp(segment: string): RegExp {
   const parts = [''];
   for (const [sign, quoted, negation, set] of segment.matchAll(signs)) {
     if (sign === '*') parts.push('');
     else if (sign === '?') parts.push(`${parts.pop()}.`);
-    else if (set === undefined) parts.push(parts.pop() + literal(quoted ?? sign));
-    else parts.push(`${parts.pop()}[${negation && '^'}${characterSet(set)}]`);
+    else if (set === undefined) parts.push(parts.pop() + escapeCharacter(quoted ?? sign));
+    else parts.push(`${parts.pop()}[${negation && '^'}${translateCharacterSet(set)}]`);
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
@@ -82,14 +82,14 @@ const classes: Readonly<Record<string, string>> = {
   ...{ space: '\\s', punct: '!-/:-@[-`{-~', xdigit: '0-9A-Fa-f' },
 };
 
-function characterSet(set: string): string {
+function translateCharacterSet(set: string): string {
   return set.replace(/\[:([a-z]+):\]|(.)-(.)|(.)/gsu, (_, name, from, to, single) => {
     if (name !== undefined) return entryIn(classes, name) ?? '';
-    if (single !== undefined) return literal(single);
-    return from <= to ? `${literal(from)}-${literal(to)}` : '';
+    if (single !== undefined) return escapeCharacter(single);
+    return from <= to ? `${escapeCharacter(from)}-${escapeCharacter(to)}` : '';
   });
 }
 
-function literal(character: string): string {
+function escapeCharacter(character: string): string {
   return `\\u{${character.codePointAt(0)?.toString(16)}}`;
 }

@@ -3,8 +3,8 @@ import { binaryFormInWords, type FileContent, type FileTree, type Unreadable } f
 import { entryIn } from '../source/grouped.ts';
 import { isAtLeast, type Release } from '../source/release.ts';
 import { expandBraces } from './definitions.ts';
-import { cursorOf, type FileCursor, formNotKnown, takes } from './file-lines.ts';
-import { remarksOn } from './file-remarks.ts';
+import { createLineCursor, type FileCursor, reportUnsupportedSyntax, supportsSyntax } from './file-lines.ts';
+import { checkFileContent } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
 import { directoryOf, inOwnTree, resolvePath } from './paths.ts';
@@ -21,7 +21,7 @@ const reasons: Record<Unreadable, string> = {
 
 type Unread = Exclude<FileContent, { readonly kind: 'text' }>;
 
-function reasonOf({ kind, mode, form, link }: Unread): string {
+function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
   if (link !== undefined)
     return `is a link to ${link}, which ${kind === 'missing' ? 'was not copied' : reasons[kind]}`;
   if (form) return `cannot be read: it is ${binaryFormInWords(form).name}`;
@@ -29,7 +29,7 @@ function reasonOf({ kind, mode, form, link }: Unread): string {
 }
 
 /** Returns advice on how to get a readable copy of a file, or undefined if Keepalived cannot read it either. */
-function remedyOf({ kind, form, link }: Unread): string | undefined {
+function suggestRemedy({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
   if (form) return binaryFormInWords(form).remedy;
@@ -38,7 +38,7 @@ function remedyOf({ kind, form, link }: Unread): string | undefined {
 }
 
 /** True if a large file, such as a log given by mistake, is clearly not a configuration. Parsing it would be slow. */
-function isSomethingElse(text: string): boolean {
+function isLargeNonConfigurationFile(text: string): boolean {
   const start = text.slice(0, limits.charactersWithoutKeyword);
   return (
     text.length > start.length &&
@@ -47,23 +47,27 @@ function isSomethingElse(text: string): boolean {
 }
 
 /** Opens the main configuration file of a node. If the file is not usable, returns an error and no cursor. */
-export function openFile(path: string, files: FileTree, release: Release): Reported<FileCursor | undefined> {
+export function openMainFile(
+  path: string,
+  files: FileTree,
+  release: Release,
+): Reported<FileCursor | undefined> {
   const content = files.read(path);
   const name = path === '-' ? '<stdin>' : path;
-  const refused = (summary: string, help: string | undefined) => ({
+  const refuseFile = (summary: string, help: string | undefined) => ({
     value: undefined,
     diagnostics: [report(readerFindings.unreadableFile, { summary, help })],
   });
   if (content.kind !== 'text')
-    return refused(`${name} ${reasonOf(content)}`, content.remedy ?? remedyOf(content));
-  if (isSomethingElse(content.text))
-    return refused(
+    return refuseFile(`${name} ${describeUnreadableFile(content)}`, content.remedy ?? suggestRemedy(content));
+  if (isLargeNonConfigurationFile(content.text))
+    return refuseFile(
       `${name} is not a configuration: it has ${content.text.length} characters, and its beginning contains no keyword`,
       'give the keepalived.conf of the node',
     );
-  const elsewhere = content.link === undefined ? [] : [fromThisMachine(content.link, undefined, name)];
-  const diagnostics = [...elsewhere, ...remarksOn(name, content, release)];
-  return { value: cursorOf(name, content, release), diagnostics };
+  const elsewhere = content.link === undefined ? [] : [reportLocalFileRead(content.link, undefined, name)];
+  const diagnostics = [...elsewhere, ...checkFileContent(name, content, release)];
+  return { value: createLineCursor(name, content, release), diagnostics };
 }
 
 /**
@@ -113,32 +117,32 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
   // Before 1.3.8, braces are ordinary characters in an include pattern.
-  const glob = takes(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
+  const glob = supportsSyntax(release, 'includeBraces') ? path : path.replace(/[{}]/g, '\\$&');
   const paths = wildcard ? files.match(glob) : [path];
   const diagnostics: Diagnostic[] = [];
-  const lack = wildcard ? lackOf(glob, paths, files) : undefined;
-  if (lack && (paths.length === 0 || isFatal(keyword, lack)))
-    diagnostics.push(nothingMatches(keyword, pattern, lack, at));
+  const lack = wildcard ? classifyGlobFailure(glob, paths, files) : undefined;
+  if (lack && (paths.length === 0 || isFatalForInclude(keyword, lack)))
+    diagnostics.push(reportNoMatchingFile(keyword, pattern, lack, at));
   if (isElsewhere && paths.some((found) => files.read(found).kind !== 'missing'))
-    diagnostics.push(fromThisMachine(pattern, at));
-  if (glob !== path) diagnostics.push(formNotKnown(release, 'includeBraces', at));
+    diagnostics.push(reportLocalFileRead(pattern, at));
+  if (glob !== path) diagnostics.push(reportUnsupportedSyntax(release, 'includeBraces', at));
   const cursors: FileCursor[] = [];
   for (const found of paths) {
     if (open.includes(found) || open.length >= limits.nestedIncludes) {
-      diagnostics.push(open.includes(found) ? loop(found, at) : includesTooDeep(at));
+      diagnostics.push(open.includes(found) ? reportIncludeLoop(found, at) : reportIncludesTooDeep(at));
       continue;
     }
     const content = files.read(found);
     if (content.kind === 'text') {
-      cursors.push(cursorOf(found, content, release));
-      if (content.link !== undefined) diagnostics.push(fromThisMachine(content.link, at, found));
-      diagnostics.push(...remarksOn(found, content, release));
-    } else diagnostics.push(notRead(keyword, found, content, at));
+      cursors.push(createLineCursor(found, content, release));
+      if (content.link !== undefined) diagnostics.push(reportLocalFileRead(content.link, at, found));
+      diagnostics.push(...checkFileContent(found, content, release));
+    } else diagnostics.push(reportUnreadableInclude(keyword, found, content, at));
   }
   return { value: diagnostics.some(({ severity }) => severity === 'error') ? [] : cursors, diagnostics };
 }
 
-type Lack = 'no-match' | 'missing' | 'alternative';
+type GlobFailure = 'no-match' | 'missing' | 'alternative';
 
 /**
  * Classifies why a glob pattern fails to find files, as Keepalived does (measured with 2.2.7):
@@ -146,16 +150,20 @@ type Lack = 'no-match' | 'missing' | 'alternative';
  * - `missing`: the only alternative names a file or directory that does not exist
  * - `no-match`: nothing matches for another reason
  */
-function lackOf(pattern: string, paths: readonly string[], files: FileTree): Lack | undefined {
+function classifyGlobFailure(
+  pattern: string,
+  paths: readonly string[],
+  files: FileTree,
+): GlobFailure | undefined {
   const alternatives = expandBraces(pattern);
-  const isLost = (path: string): boolean => {
+  const isMissingPath = (path: string): boolean => {
     const wild = path.search(/[*?[]/);
     const sure = wild < 0 ? path : directoryOf(path.slice(0, wild));
     return sure !== '' && files.read(sure).kind === 'missing';
   };
-  if (alternatives.length > 1 && alternatives.some(isLost)) return 'alternative';
+  if (alternatives.length > 1 && alternatives.some(isMissingPath)) return 'alternative';
   if (paths.length > 0) return undefined;
-  return alternatives.length === 1 && isLost(pattern) ? 'missing' : 'no-match';
+  return alternatives.length === 1 && isMissingPath(pattern) ? 'missing' : 'no-match';
 }
 
 /**
@@ -163,22 +171,24 @@ function lackOf(pattern: string, paths: readonly string[], files: FileTree): Lac
  * variants. A missing file is fatal for includem and includew, a pattern without matches for includew, and a missing
  * alternative in braces for includeb. Every problem is fatal for includea.
  */
-function isFatal(keyword: string, kind: Unreadable | Lack): boolean {
+function isFatalForInclude(keyword: string, kind: Unreadable | GlobFailure): boolean {
   const letters = { alternative: /[ba]$/, 'no-match': /[wa]$/, missing: /[mwa]$/ } as const;
   return (entryIn<RegExp>(letters, kind) ?? /[rmwba]$/).test(keyword);
 }
 
-function nothingMatches(keyword: string, pattern: string, lack: Lack, at: Span): Diagnostic {
-  const isStrict = isFatal(keyword, lack);
+function reportNoMatchingFile(keyword: string, pattern: string, lack: GlobFailure, at: Span): Diagnostic {
+  const isStrict = isFatalForInclude(keyword, lack);
   const isPart = isStrict && lack === 'alternative';
   const summary = isPart ? `an alternative of ${pattern} does not exist` : `no file matches ${pattern}`;
-  if (isStrict) return strictFails(keyword, summary, at);
+  if (isStrict) return reportStrictIncludeFailure(keyword, summary, at);
   const detail =
-    lack === 'no-match' ? 'Keepalived continues without logging it.' : 'Keepalived logs a message and continues.';
+    lack === 'no-match'
+      ? 'Keepalived continues without logging it.'
+      : 'Keepalived logs a message and continues.';
   return report(readerFindings.includeMatchesNothing, { summary, detail, at, help: copyTheTree });
 }
 
-function strictFails(keyword: string, summary: string, at: Span): Diagnostic {
+function reportStrictIncludeFailure(keyword: string, summary: string, at: Span): Diagnostic {
   const detail = `${keyword} makes Keepalived exit.`;
   return report(readerFindings.strictIncludeFails, { summary, detail, at });
 }
@@ -186,7 +196,7 @@ function strictFails(keyword: string, summary: string, at: Span): Diagnostic {
 const copyTheTree =
   "copy the node's whole /etc/keepalived to NODE/etc/keepalived, copy other included files to their paths below NODE, and give the directories: kp2pcm lb1/ lb2/";
 
-function fromThisMachine(pattern: string, at: Span | undefined, link?: string): Diagnostic {
+function reportLocalFileRead(pattern: string, at: Span | undefined, link?: string): Diagnostic {
   return report(readerFindings.includeFromThisMachine, {
     summary: `${pattern} is read on the machine where kp2pcm runs`,
     detail: 'Another node may have other files there.',
@@ -196,11 +206,11 @@ function fromThisMachine(pattern: string, at: Span | undefined, link?: string): 
   });
 }
 
-function notRead(keyword: string, path: string, content: Unread, at: Span): Diagnostic {
-  const summary = `the included file ${path} ${reasonOf(content)}`;
-  const help = remedyOf(content);
+function reportUnreadableInclude(keyword: string, path: string, content: Unread, at: Span): Diagnostic {
+  const summary = `the included file ${path} ${describeUnreadableFile(content)}`;
+  const help = suggestRemedy(content);
   if (help !== undefined) return report(readerFindings.includeForbidden, { summary, at, help });
-  if (isFatal(keyword, content.kind)) return strictFails(keyword, summary, at);
+  if (isFatalForInclude(keyword, content.kind)) return reportStrictIncludeFailure(keyword, summary, at);
   return report(readerFindings.includeNotRead, {
     summary,
     detail:
@@ -210,7 +220,7 @@ function notRead(keyword: string, path: string, content: Unread, at: Span): Diag
   });
 }
 
-function includesTooDeep(at: Span): Diagnostic {
+function reportIncludesTooDeep(at: Span): Diagnostic {
   return report(readerFindings.expansionTooLarge, {
     summary: `includes are nested too deeply here: ${limits.nestedIncludes} files are open already`,
     detail: 'This is a limit of kp2pcm.',
@@ -219,7 +229,7 @@ function includesTooDeep(at: Span): Diagnostic {
   });
 }
 
-function loop(path: string, at: Span): Diagnostic {
+function reportIncludeLoop(path: string, at: Span): Diagnostic {
   return report(readerFindings.includeLoop, {
     summary: `${path} includes itself`,
     detail: 'Keepalived reads it again and again until it runs out of file descriptors.',
@@ -249,11 +259,11 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
  * the copy, followed by the lines of its file. A child therefore reads the file itself, and then the same lines again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
-export function childrenReadTwice(release: Release): boolean {
+export function readsInlineIncludeTwice(release: Release): boolean {
   return isAtLeast(release, '2.2.0') && !isAtLeast(release, '2.3.0');
 }
 
-export function includeReadTwice(
+export function reportIncludeReadTwice(
   release: Release,
   texts: readonly string[],
   at: Span,
@@ -263,14 +273,15 @@ export function includeReadTwice(
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',
-    detail: `${consequence(release)}${crashes ? ' A # at the start of a line of the file makes Keepalived crash.' : ''}`,
+    detail: `${describeDoubleReading(release)}${crashes ? ' A # at the start of a line of the file makes Keepalived crash.' : ''}`,
     at,
     help: 'put the include on a line of its own',
   });
 }
 
-function consequence(release: Release): string {
-  if (childrenReadTwice(release)) return 'Keepalived gets every address, route and rule in the file twice.';
+function describeDoubleReading(release: Release): string {
+  if (readsInlineIncludeTwice(release))
+    return 'Keepalived gets every address, route and rule in the file twice.';
   if (isAtLeast(release, '2.4.0')) return 'From 2.3.3 on Keepalived drops the second of two equal addresses.';
   return 'Keepalived 2.3.3 and 2.3.4 never finish reading such a configuration.';
 }
@@ -279,11 +290,11 @@ function consequence(release: Release): string {
  * True if Keepalived finishes all rounds of a `~SEQ` before it reads the files that they include. It does so since 2.1,
  * and then reads the last file first.
  */
-export function filesWaitForRounds(release: Release): boolean {
+export function defersIncludesUntilLoopEnds(release: Release): boolean {
   return isAtLeast(release, '2.1.0');
 }
 
-export function filesInReverse(at: Span): Diagnostic {
+export function reportReversedIncludes(at: Span): Diagnostic {
   return report(readerFindings.filesInReverse, {
     summary: 'the files of this include are read in reverse order',
     detail:

@@ -18,22 +18,22 @@ export interface MappedText {
 }
 
 /** Creates a mapped text for characters that appear unchanged in a file, starting at `line` and `column`. */
-export function verbatimText(text: string, file: string, line: number, column: number): MappedText {
+export function createVerbatimText(text: string, file: string, line: number, column: number): MappedText {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
 
 /** Creates a mapped text for generated characters, such as an expanded definition. They all point to `place`. */
-export function expandedText(text: string, place: Span): MappedText {
+export function createExpandedText(text: string, place: Span): MappedText {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
 
-export function sliceMapped(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
+export function sliceMappedText(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
   // Nearly every line consists of a single run, so this case avoids the loop below.
   if (only && mapped.runs.length === 1) {
-    const place = advance(only, from);
+    const place = advanceRunStart(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
   }
   const runs: Run[] = [];
@@ -41,14 +41,18 @@ export function sliceMapped(mapped: MappedText, from: number, to = mapped.text.l
     const end = mapped.runs[index + 1]?.start ?? mapped.text.length;
     if (end <= from || run.start >= to) return;
     const skipped = Math.max(0, from - run.start);
-    runs.push({ start: Math.max(0, run.start - from), place: advance(run, skipped), verbatim: run.verbatim });
+    runs.push({
+      start: Math.max(0, run.start - from),
+      place: advanceRunStart(run, skipped),
+      verbatim: run.verbatim,
+    });
   });
   const first = mapped.runs[0];
   if (runs.length === 0 && first) runs.push({ ...first, start: 0 });
   return { text: mapped.text.slice(from, to), runs };
 }
 
-export function concatMapped(parts: readonly MappedText[]): MappedText {
+export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
   let text = '';
   const runs: Run[] = [];
   for (const part of parts) {
@@ -59,21 +63,21 @@ export function concatMapped(parts: readonly MappedText[]): MappedText {
 }
 
 /** Returns the source position of a mapped text, or of its characters from `from` to `to`. */
-export function mappedSpan(mapped: MappedText, from = 0, to = mapped.text.length): Span {
+export function sourceSpanOf(mapped: MappedText, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
     const { file, line, column, endLine } = run.place;
     const [start, end] = [column + from, column + Math.max(from, to - 1) + 1];
     return { file, line, column: start, endLine, endColumn: end };
   }
-  const first = placeAt(mapped, from, false);
-  const last = placeAt(mapped, Math.max(from, to - 1), true);
+  const first = sourceSpanAtOffset(mapped, from, false);
+  const last = sourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
   // If a definition makes the range end in another file or before its start, only the start position is used.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
 
-function placeAt(mapped: MappedText, offset: number, atEnd: boolean): Span {
+function sourceSpanAtOffset(mapped: MappedText, offset: number, atEnd: boolean): Span {
   let found = mapped.runs[0];
   for (const run of mapped.runs) {
     if (run.start > offset) break;
@@ -85,7 +89,7 @@ function placeAt(mapped: MappedText, offset: number, atEnd: boolean): Span {
   return { ...found.place, column, endColumn: column + (atEnd ? 1 : 0) };
 }
 
-function advance(run: Run, characters: number): Span {
+function advanceRunStart(run: Run, characters: number): Span {
   if (!run.verbatim || characters === 0) return run.place;
   const { file, line, column, endLine, endColumn } = run.place;
   return { file, line, column: column + characters, endLine, endColumn };

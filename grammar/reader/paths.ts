@@ -23,11 +23,11 @@ export function resolvePath(directory: string, path: string): string {
  * Returns the value that `${_PWD}` has for a file on the production host. kp2pcm may read a copy from any directory, so
  * it assumes that the main file is in /etc/keepalived on the host.
  */
-export function productionDirectory(mainPath: string, path: string): string {
+export function resolveDirectoryOnHost(mainPath: string, path: string): string {
   const directory = directoryOf(path);
   if (directory.startsWith('/')) return directory;
-  const base = partsOf(directoryOf(mainPath));
-  const parts = partsOf(directory);
+  const base = splitPath(directoryOf(mainPath));
+  const parts = splitPath(directory);
   const differs = base.findIndex((part, index) => part !== parts[index]);
   const shared = differs < 0 ? base.length : differs;
   const upwards = base.slice(shared).map(() => '..');
@@ -39,7 +39,7 @@ export function productionDirectory(mainPath: string, path: string): string {
  * stands for /etc/keepalived.
  */
 export function inOwnTree(mainPath: string, absolute: string): string {
-  const parts = partsOf(resolvePath('/', absolute).slice(1));
+  const parts = splitPath(resolvePath('/', absolute).slice(1));
   const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;
   return resolvePath(
     directoryOf(mainPath),
@@ -47,6 +47,6 @@ export function inOwnTree(mainPath: string, absolute: string): string {
   );
 }
 
-function partsOf(directory: string): string[] {
+function splitPath(directory: string): string[] {
   return directory === '' ? [] : directory.split('/');
 }

@@ -8,42 +8,42 @@ import {
 } from '../source/diagnostic.ts';
 import { defaultRelease, isAtLeast, type Release } from '../source/release.ts';
 import {
-  definitionOf,
+  expandDefinitions,
   isSequence,
+  parseDefinition,
   parseSequence,
   type Round,
-  selfReference,
-  substitute,
+  reportSelfReference,
 } from './definitions.ts';
 import {
-  bracesBefore14,
-  cutAtBrace,
   type FileCursor,
   type FormName,
-  formNotKnown,
+  reportUnsupportedSyntax,
+  splitAtFirstBrace,
+  splitBracesInOldReleases,
   stripComment,
-  takes,
+  supportsSyntax,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
 import {
-  childrenReadTwice,
-  filesInReverse,
-  filesWaitForRounds,
-  includeReadTwice,
+  defersIncludesUntilLoopEnds,
   isInclude,
-  openFile,
   openInclude,
+  openMainFile,
   type ReadRequest,
+  readsInlineIncludeTwice,
+  reportIncludeReadTwice,
+  reportReversedIncludes,
 } from './includes.ts';
 import {
   type LogicalText,
   limits,
   type MappedText,
-  mappedSpan,
   type ReaderLine,
-  sliceMapped,
+  sliceMappedText,
+  sourceSpanOf,
 } from './logical-text.ts';
-import { directoryOf, productionDirectory } from './paths.ts';
+import { directoryOf, resolveDirectoryOnHost } from './paths.ts';
 
 /** The configuration of one node after it has passed through Keepalived's line reader. */
 export interface NodeText {
@@ -54,7 +54,7 @@ export interface NodeText {
 }
 
 /** A source of input lines: an open file, or a queue of pending lines that is read from its end. */
-type Supply = OpenFile | { readonly queue: Queued[] };
+type LineSource = OpenFile | { readonly queue: Queued[] };
 
 interface OpenFile {
   readonly cursor: FileCursor;
@@ -102,7 +102,7 @@ class LineReader {
   private readonly readerLines: ReaderLine[] = [];
   private readonly sources = new Map<string, string>();
   private readonly definitions = new Map<string, readonly string[]>();
-  private readonly supplies: Supply[] = [];
+  private readonly supplies: LineSource[] = [];
   /** The file from which the reader most recently took a line. */
   private file: OpenFile | undefined;
   /** True if the current line starts with `include` in its file or in a multi-line definition, before any expansion. */
@@ -122,11 +122,12 @@ class LineReader {
   }
 
   read(): Reported<NodeText> {
-    const main = openFile(this.request.path, this.request.files, this.release);
+    const main = openMainFile(this.request.path, this.request.files, this.release);
     this.diagnostics.push(...main.diagnostics);
-    if (main.value) this.open([main.value], false);
-    for (let line = this.nextLine(); line !== undefined; line = this.nextLine()) this.take(line);
-    this.finishRecording();
+    if (main.value) this.pushFiles([main.value], false);
+    for (let line = this.readNextLine(); line !== undefined; line = this.readNextLine())
+      this.processLine(line);
+    this.finishMultilineDefinition();
     const value = {
       logical: { text: this.output.map(({ text }) => `${text}\n`).join(''), lines: this.output },
       readerLines: this.readerLines,
@@ -136,37 +137,37 @@ class LineReader {
   }
 
   /** Adds files to the input. The first file is read next, or after the pending lines, depending on the release. */
-  private open(cursors: readonly FileCursor[], besideCopy: boolean): void {
-    const isBelow = (supply: Supply) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
+  private pushFiles(cursors: readonly FileCursor[], besideCopy: boolean): void {
+    const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
     for (const cursor of [...cursors].reverse()) {
       this.sources.set(cursor.name, cursor.text);
       const open = [...(this.file?.open ?? []), cursor.name];
-      const waits = filesWaitForRounds(this.release);
-      const place = waits ? this.supplies.findLastIndex(isBelow) + 1 : this.supplies.length;
+      const waits = defersIncludesUntilLoopEnds(this.release);
+      const place = waits ? this.supplies.findLastIndex(isReadLater) + 1 : this.supplies.length;
       this.supplies.splice(place, 0, { cursor, open, besideCopy });
       this.opened++;
     }
   }
 
   /** Returns the next input line without its comment, or undefined at the end of the input. */
-  private nextLine(): MappedText | undefined {
+  private readNextLine(): MappedText | undefined {
     while (!this.stopped) {
       const supply = this.supplies.at(-1);
       if (!supply) return undefined;
-      const line = 'cursor' in supply ? this.fromFile(supply) : this.fromQueue(supply.queue.pop());
+      const line = 'cursor' in supply ? this.readFileLine(supply) : this.readQueuedLine(supply.queue.pop());
       if (line) return line;
       this.supplies.pop();
     }
     return undefined;
   }
 
-  private fromQueue(next: Queued | undefined): MappedText | undefined {
+  private readQueuedLine(next: Queued | undefined): MappedText | undefined {
     if (next?.ofDefinition) this.includeAsItStood = isInclude(next.line.text);
     for (const { name, value } of next?.round ?? []) this.definitions.set(name, [value]);
     return next?.line;
   }
 
-  private fromFile(file: OpenFile): MappedText | undefined {
+  private readFileLine(file: OpenFile): MappedText | undefined {
     const written = file.cursor.next();
     if (!written) return undefined;
     const { line, remark } = stripComment(written, this.release);
@@ -180,9 +181,9 @@ class LineReader {
     return stripped;
   }
 
-  private take(line: MappedText): void {
+  private processLine(line: MappedText): void {
     if (this.recording) {
-      this.record(line);
+      this.appendToDefinition(line);
       return;
     }
     let current = line;
@@ -193,14 +194,18 @@ class LineReader {
         const conditional = this.applyCondition(current);
         if (!conditional) return;
         current = conditional;
-        if (current.text === '' || this.takeDefinition(current) || this.takeSequence(current)) return;
+        if (current.text === '' || this.consumeDefinition(current) || this.consumeSequence(current)) return;
       }
-      if (!current.text.includes('$') || !takes(this.release, 'definition')) break;
-      const { line: expanded, following, diagnostics } = substitute(current, this.scope());
+      if (!current.text.includes('$') || !supportsSyntax(this.release, 'definition')) break;
+      const {
+        line: expanded,
+        following,
+        diagnostics,
+      } = expandDefinitions(current, this.buildDefinitionScope());
       this.diagnostics.push(...diagnostics);
       if (diagnostics.some((diagnostic) => diagnostic.severity === 'error')) this.stopped = true;
       if (following.length > 0) {
-        this.countExpanded(following.length, line);
+        this.countExpandedLines(following.length, line);
         const queue = [...following].reverse().map((line) => ({ line, ofDefinition: true }) as const);
         this.supplies.push({ queue });
         this.includeAsItStood = isInclude(expanded.text);
@@ -209,21 +214,21 @@ class LineReader {
       current = changed ? stripComment(expanded, this.release).line : expanded;
       if (!changed || current.text === '') break;
     }
-    if (current.text === '' || this.takeInclude(current)) return;
-    this.emit(current);
+    if (current.text === '' || this.consumeInclude(current)) return;
+    this.emitLineAndBraces(current);
   }
 
-  private scope() {
+  private buildDefinitionScope() {
     return {
       definitions: this.definitions,
       release: this.release,
       configId: this.request.configId,
-      directory: productionDirectory(this.request.path, this.topFile()),
+      directory: resolveDirectoryOnHost(this.request.path, this.getCurrentFileName()),
     };
   }
 
   /** Returns the most recently opened file. Keepalived changes into its directory even before it reads a line. */
-  private topFile(): string {
+  private getCurrentFileName(): string {
     const file = this.supplies.findLast((supply) => 'cursor' in supply);
     return file?.cursor.name ?? this.request.path;
   }
@@ -231,34 +236,34 @@ class LineReader {
   /** Removes the `@id` condition from a line. Returns undefined if the condition is false for this node. */
   private applyCondition(line: MappedText): MappedText | undefined {
     const match = /^@(\^?)([^ \t]*)[ \t]*/.exec(line.text);
-    if (!match || !this.takesForm('condition', line)) return line;
-    const isKnown = match[1] !== '^' || this.takesForm('exclusion', line);
+    if (!match || !this.checkSyntaxSupport('condition', line)) return line;
+    const isKnown = match[1] !== '^' || this.checkSyntaxSupport('exclusion', line);
     const effective = (match[2] === this.request.configId) !== (match[1] === '^');
-    const rest = sliceMapped(line, match[0].length);
+    const rest = sliceMappedText(line, match[0].length);
     if (isKnown && effective && rest.text !== '') return rest;
-    this.note('condition', `@${match[1]}${match[2]}`, false, line);
+    this.recordConsumedLine('condition', `@${match[1]}${match[2]}`, false, line);
     return undefined;
   }
 
-  private takeDefinition(line: MappedText): boolean {
-    const definition = definitionOf(line.text);
-    if (!definition || !this.takesForm('definition', line)) return false;
+  private consumeDefinition(line: MappedText): boolean {
+    const definition = parseDefinition(line.text);
+    if (!definition || !this.checkSyntaxSupport('definition', line)) return false;
     const { name, value } = definition;
-    this.note('definition', `$${name}`, true, line);
+    this.recordConsumedLine('definition', `$${name}`, true, line);
     if (value.endsWith('\\')) this.recording = { name, lines: [value.slice(0, -1).trim()] };
     else this.definitions.set(name, [value]);
     return true;
   }
 
   /** Adds a line to the current multi-line definition. A line without a final backslash ends the definition. */
-  private record(line: MappedText): void {
+  private appendToDefinition(line: MappedText): void {
     const { text } = line;
     const continues = text.endsWith('\\');
     this.recording?.lines.push((continues ? text.slice(0, -1) : text).trim());
-    if (!continues) this.finishRecording();
+    if (!continues) this.finishMultilineDefinition();
   }
 
-  private finishRecording(): void {
+  private finishMultilineDefinition(): void {
     if (!this.recording) return;
     const { name, lines } = this.recording;
     this.definitions.set(
@@ -268,54 +273,54 @@ class LineReader {
     this.recording = undefined;
   }
 
-  private takeSequence(line: MappedText): boolean {
+  private consumeSequence(line: MappedText): boolean {
     if (!isSequence(line.text)) return false;
-    if (!this.takesForm(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
+    if (!this.checkSyntaxSupport(line.text.startsWith('~LST') ? 'list' : 'sequence', line)) return false;
     const close = line.text.indexOf(')') + 1;
-    const substituted = substitute(sliceMapped(line, 0, close), this.scope());
+    const substituted = expandDefinitions(sliceMappedText(line, 0, close), this.buildDefinitionScope());
     const error = substituted.diagnostics.find(({ severity }) => severity === 'error');
     if (error) {
-      this.stopWith(error);
+      this.stopWithError(error);
       return true;
     }
     const head = substituted.line.text;
     const parsed = parseSequence(head + line.text.slice(close));
     if (typeof parsed === 'string') {
-      const span = this.note('sequence', '~SEQ', false, line);
+      const span = this.recordConsumedLine('sequence', '~SEQ', false, line);
       const detail = 'Keepalived logs the line and drops it.';
       this.diagnostics.push(report(readerFindings.badSequence, { summary: parsed, detail, at: span }));
       return true;
     }
-    this.countExpanded(parsed.rounds.length, line);
-    const text = sliceMapped(line, parsed.textStart - head.length + close);
+    this.countExpandedLines(parsed.rounds.length, line);
+    const text = sliceMappedText(line, parsed.textStart - head.length + close);
     this.supplies.push({ queue: [...parsed.rounds].reverse().map((round) => ({ line: text, round })) });
     return true;
   }
 
-  private takeInclude(line: MappedText): boolean {
+  private consumeInclude(line: MappedText): boolean {
     if (!isInclude(line.text)) return false;
-    if (!/^include[ \t]/.test(line.text) && !this.takesForm('strictInclude', line)) return false;
-    const at = mappedSpan(line);
-    const [directory, open] = [directoryOf(this.topFile()), this.file?.open ?? []];
-    const opened = () =>
+    if (!/^include[ \t]/.test(line.text) && !this.checkSyntaxSupport('strictInclude', line)) return false;
+    const at = sourceSpanOf(line);
+    const [directory, open] = [directoryOf(this.getCurrentFileName()), this.file?.open ?? []];
+    const openFiles = () =>
       openInclude({ ...this.request, release: this.release, text: line.text, at, directory, open });
-    const included = opened();
+    const included = openFiles();
     this.diagnostics.push(...included.diagnostics);
-    this.note('include', line.text, included.value.length > 0, line);
+    this.recordConsumedLine('include', line.text, included.value.length > 0, line);
     const isTwice = included.value.length > 0 && this.isReadTwice(included.value, at);
-    const again = isTwice ? opened().value : [];
+    const again = isTwice ? openFiles().value : [];
     const isQueued = this.supplies.some((supply) => 'queue' in supply && supply.queue.length > 0);
-    if (included.value.length > 0 && filesWaitForRounds(this.release) && isQueued)
-      this.sayOnce(filesInReverse(at));
+    if (included.value.length > 0 && defersIncludesUntilLoopEnds(this.release) && isQueued)
+      this.reportOnce(reportReversedIncludes(at));
     if (this.opened + included.value.length + again.length > limits.includedFiles)
-      this.stopTooLarge(
+      this.stopAtSizeLimit(
         line,
         `${limits.includedFiles} files are included`,
         'check the pattern, and whether a file is included many times',
       );
     else {
-      this.open(included.value, this.file?.besideCopy ?? false);
-      this.open(again, true);
+      this.pushFiles(included.value, this.file?.besideCopy ?? false);
+      this.pushFiles(again, true);
     }
     return true;
   }
@@ -328,33 +333,35 @@ class LineReader {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
     if (this.depth > 0 && readByParentOnly.has(this.rootKeyword)) return false;
     const texts = cursors.map((cursor) => cursor.text);
-    this.sayOnce(includeReadTwice(this.release, texts, at));
-    return childrenReadTwice(this.release);
+    this.reportOnce(reportIncludeReadTwice(this.release, texts, at));
+    return readsInlineIncludeTwice(this.release);
   }
 
   /** Adds a diagnostic unless it was already added. Otherwise every round of a `~SEQ` would repeat the message. */
-  private sayOnce(diagnostic: Diagnostic | undefined, key = JSON.stringify(diagnostic?.at)): void {
+  private reportOnce(diagnostic: Diagnostic | undefined, key = JSON.stringify(diagnostic?.at)): void {
     if (!diagnostic || this.said.has(diagnostic.code + key)) return;
     this.diagnostics.push(diagnostic);
     this.said.add(diagnostic.code + key);
   }
 
   /** Writes a line to the output up to its first brace, which gets its own line. The rest is queued as a new line. */
-  private emit(line: MappedText): void {
-    const cut = takes(this.release, 'oneLineBlock') ? cutAtBrace(line) : bracesBefore14(line);
-    for (const piece of cut.lines) this.put(piece);
-    if (cut.odd) this.takesForm(cut.odd.form, cut.odd.at);
+  private emitLineAndBraces(line: MappedText): void {
+    const cut = supportsSyntax(this.release, 'oneLineBlock')
+      ? splitAtFirstBrace(line)
+      : splitBracesInOldReleases(line);
+    for (const piece of cut.lines) this.appendLogicalLine(piece);
+    if (cut.odd) this.checkSyntaxSupport(cut.odd.form, cut.odd.at);
     if (cut.rest) this.supplies.push({ queue: [{ line: cut.rest }] });
   }
 
   /** True if the release supports a syntax feature. If it does not, the first use of the feature is reported. */
-  private takesForm(form: FormName, line: MappedText): boolean {
-    const isTaken = takes(this.release, form);
-    if (!isTaken) this.sayOnce(formNotKnown(this.release, form, mappedSpan(line)), form);
+  private checkSyntaxSupport(form: FormName, line: MappedText): boolean {
+    const isTaken = supportsSyntax(this.release, form);
+    if (!isTaken) this.reportOnce(reportUnsupportedSyntax(this.release, form, sourceSpanOf(line)), form);
     return isTaken;
   }
 
-  private put(line: MappedText): void {
+  private appendLogicalLine(line: MappedText): void {
     // Form feeds and similar characters separate words, so a line that contains nothing else is blank.
     if (/^[ \t\f\v\r]*$/.test(line.text)) return;
     if (line.text === '{') this.depth++;
@@ -363,27 +370,27 @@ class LineReader {
     this.output.push(line);
     this.characters += line.text.length + 1;
     if (this.depth > limits.nestedBlocks)
-      this.stop(readerFindings.nestedTooDeep, line, {
+      this.stopAtLine(readerFindings.nestedTooDeep, line, {
         summary: `more than ${limits.nestedBlocks} blocks are open here`,
         help: 'check the braces above this line',
       });
     const help = 'check whether this is a configuration, and whether a file is included many times';
     if (this.output.length > limits.logicalLines)
-      this.stopTooLarge(line, `${limits.logicalLines} lines are read`, help);
+      this.stopAtSizeLimit(line, `${limits.logicalLines} lines are read`, help);
     else if (this.characters > limits.logicalCharacters)
-      this.stopTooLarge(line, `${limits.logicalCharacters} characters are read`, help);
+      this.stopAtSizeLimit(line, `${limits.logicalCharacters} characters are read`, help);
   }
 
   /** Counts expanded lines against the limits. This happens before they are read, because each may expand further. */
-  private countExpanded(count: number, line: MappedText): void {
+  private countExpandedLines(count: number, line: MappedText): void {
     this.expandedLines += count;
     // Every line source that is not a file is a nested definition or sequence.
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
     // If a cycle has caused the growth, the cycle is the only error that is reported.
-    const cycle = selfReference(line.text, this.definitions, mappedSpan(line));
-    if (cycle) this.stopWith(cycle);
-    this.stopTooLarge(
+    const cycle = reportSelfReference(line.text, this.definitions, sourceSpanOf(line));
+    if (cycle) this.stopWithError(cycle);
+    this.stopAtSizeLimit(
       line,
       isTooDeep
         ? `${limits.nestedExpansions} definitions and sequences are nested`
@@ -392,24 +399,29 @@ class LineReader {
     );
   }
 
-  private stopTooLarge(line: MappedText, what: string, help: string): void {
+  private stopAtSizeLimit(line: MappedText, what: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${what}`;
-    this.stop(readerFindings.expansionTooLarge, line, { summary, help });
+    this.stopAtLine(readerFindings.expansionTooLarge, line, { summary, help });
     // The partial output is meaningless and would take seconds to parse, so it is discarded.
     this.output.length = 0;
   }
 
-  private stop(finding: Finding, line: MappedText, details: ReportDetails): void {
-    this.stopWith(report(finding, { at: mappedSpan(line), ...details }));
+  private stopAtLine(finding: Finding, line: MappedText, details: ReportDetails): void {
+    this.stopWithError(report(finding, { at: sourceSpanOf(line), ...details }));
   }
 
-  private stopWith(error: Diagnostic): void {
+  private stopWithError(error: Diagnostic): void {
     if (!this.stopped) this.diagnostics.push(error);
     this.stopped = true;
   }
 
-  private note(kind: ReaderLine['kind'], label: string, effective: boolean, line: MappedText): Span {
-    const span = mappedSpan(line);
+  private recordConsumedLine(
+    kind: ReaderLine['kind'],
+    label: string,
+    effective: boolean,
+    line: MappedText,
+  ): Span {
+    const span = sourceSpanOf(line);
     this.readerLines.push({ kind, label, effective, span });
     return span;
   }

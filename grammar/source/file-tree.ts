@@ -44,7 +44,7 @@ export interface FileTree {
 
 /** Decodes the bytes of a file as text. Occasional NUL bytes stay in the text, and the reader reports them. */
 export function decodeText(bytes: Uint8Array): FileContent {
-  const form = formOf(bytes);
+  const form = detectBinaryFormat(bytes);
   if (form === 'UTF-16') return decodeUtf16(bytes);
   if (form) return { kind: 'binary', form };
   if (isBinary(bytes)) return { kind: 'binary' };
@@ -52,7 +52,7 @@ export function decodeText(bytes: Uint8Array): FileContent {
   try {
     return { kind: 'text', text: utf8.decode(bytes), encoding: 'utf-8' };
   } catch {
-    return decodeMixed(bytes);
+    return decodeMixedEncodings(bytes);
   }
 }
 
@@ -65,7 +65,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
  */
 function decodeUtf16(bytes: Uint8Array): FileContent {
   const damaged = { kind: 'binary', form: 'UTF-16' } as const;
-  if (/[\t\n\r\x20-\x7e]{32}/.test(latin1(bytes))) return damaged;
+  if (/[\t\n\r\x20-\x7e]{32}/.test(decodeLatin1(bytes))) return damaged;
   try {
     const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-16be', { fatal: true }).decode(bytes);
     return { kind: 'text', text: text.replaceAll('\r\n', '\n'), encoding: 'utf-8' };
@@ -79,10 +79,10 @@ const encodedLetters =
   /^(?:[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|\xf4[\x80-\x8f]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{2})+$/;
 
 /** Decodes a file with mixed encodings. Valid UTF-8 sequences are read as UTF-8, and all other bytes as Latin-1. */
-function decodeMixed(bytes: Uint8Array): FileContent {
+function decodeMixedEncodings(bytes: Uint8Array): FileContent {
   const foreignAt: number[] = [];
   let text = '';
-  for (const [, plain = '', letters = ''] of latin1(bytes).matchAll(/([\0-\x7f]*)([\x80-\xff]*)/g)) {
+  for (const [, plain = '', letters = ''] of decodeLatin1(bytes).matchAll(/([\0-\x7f]*)([\x80-\xff]*)/g)) {
     text += plain;
     const isEncoded = encodedLetters.test(letters);
     if (letters !== '' && !isEncoded) foreignAt.push(text.length);
@@ -92,7 +92,7 @@ function decodeMixed(bytes: Uint8Array): FileContent {
 }
 
 /** Converts each byte to the character with that code. TextDecoder('latin1') would use Windows-1252 instead. */
-function latin1(bytes: Uint8Array): string {
+function decodeLatin1(bytes: Uint8Array): string {
   const atOnce = 8192;
   const parts = Array.from({ length: Math.ceil(bytes.length / atOnce) }, (_, part) =>
     String.fromCharCode(...bytes.subarray(part * atOnce, (part + 1) * atOnce)),
@@ -101,7 +101,7 @@ function latin1(bytes: Uint8Array): string {
 }
 
 /** The magic bytes of each binary format, and their offset in the file. */
-const marks: readonly (readonly [BinaryForm, number, readonly number[]])[] = [
+const magicBytes: readonly (readonly [BinaryForm, number, readonly number[]])[] = [
   // UTF-32 must be tested first, because its little-endian byte order mark begins with that of UTF-16.
   ['UTF-32', 0, [0xff, 0xfe, 0, 0]],
   ['UTF-32', 0, [0, 0, 0xfe, 0xff]],
@@ -117,21 +117,21 @@ const marks: readonly (readonly [BinaryForm, number, readonly number[]])[] = [
 
 const [lineFeed, carriageReturn] = [0x0a, 0x0d];
 
-function formOf(bytes: Uint8Array): BinaryForm | undefined {
-  const marked = marks.find(([, offset, mark]) =>
+function detectBinaryFormat(bytes: Uint8Array): BinaryForm | undefined {
+  const marked = magicBytes.find(([, offset, mark]) =>
     mark.every((byte, index) => bytes[offset + index] === byte),
   );
   if (marked) return marked[0];
   if (!bytes.includes(lineFeed) && bytes.indexOf(carriageReturn) < bytes.lastIndexOf(carriageReturn))
     return 'old-mac';
-  return isBinary(bytes) && bytes.length >= 8 ? unmarkedForm(bytes.subarray(0, 4096)) : undefined;
+  return isBinary(bytes) && bytes.length >= 8 ? detectEncodingWithoutBom(bytes.subarray(0, 4096)) : undefined;
 }
 
 /**
  * Recognises UTF-16 and UTF-32 without a byte order mark from the positions of the NUL bytes. A Latin letter has one
  * NUL byte in UTF-16 and three in UTF-32.
  */
-function unmarkedForm(bytes: Uint8Array): BinaryForm | undefined {
+function detectEncodingWithoutBom(bytes: Uint8Array): BinaryForm | undefined {
   const [first, second, third, fourth] = [0, 1, 2, 3].map((place) => {
     const here = bytes.filter((_, index) => index % 4 === place);
     return here.every((byte) => byte === 0) ? 'NUL' : here.includes(0) ? 'mixed' : 'letters';
@@ -149,7 +149,7 @@ function isBinary(bytes: Uint8Array): boolean {
   return nuls * 10 > bytes.length;
 }
 
-const convert = (encoding: string) =>
+const suggestConversion = (encoding: string) =>
   `save it as UTF-8 in an editor, or convert it: iconv -f ${encoding} -t UTF-8 FILE > NEWFILE`;
 
 /** The binary formats that users may give by mistake. Each has a name for messages, and advice on how to convert it. */
@@ -159,11 +159,11 @@ const forms = {
     name: 'damaged UTF-16, or UTF-16 with lines in another encoding',
     remedy: 'copy it again with scp, which does not change the encoding',
   },
-  'UTF-16LE': { name: 'UTF-16', remedy: convert('UTF-16LE') },
-  'UTF-16BE': { name: 'UTF-16', remedy: convert('UTF-16BE') },
-  'UTF-32': { name: 'UTF-32', remedy: convert('UTF-32') },
-  'UTF-32LE': { name: 'UTF-32', remedy: convert('UTF-32LE') },
-  'UTF-32BE': { name: 'UTF-32', remedy: convert('UTF-32BE') },
+  'UTF-16LE': { name: 'UTF-16', remedy: suggestConversion('UTF-16LE') },
+  'UTF-16BE': { name: 'UTF-16', remedy: suggestConversion('UTF-16BE') },
+  'UTF-32': { name: 'UTF-32', remedy: suggestConversion('UTF-32') },
+  'UTF-32LE': { name: 'UTF-32', remedy: suggestConversion('UTF-32LE') },
+  'UTF-32BE': { name: 'UTF-32', remedy: suggestConversion('UTF-32BE') },
   gzip: { name: 'compressed with gzip', remedy: 'unpack it: gunzip < FILE > NEWFILE' },
   bzip2: { name: 'compressed with bzip2', remedy: 'unpack it: bunzip2 < FILE > NEWFILE' },
   xz: { name: 'compressed with xz', remedy: 'unpack it: unxz < FILE > NEWFILE' },

@@ -32,7 +32,7 @@ export function releaseNamed(text: string): Release | undefined {
 }
 
 /** Returns the value of --keepalived that selects this release or a later one, as a series if possible. */
-export function optionFor(version: Release): string | undefined {
+export function toKeepalivedOptionValue(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
   return isAtLeast(lastOfSeries[name], version) ? name : version;
@@ -40,7 +40,7 @@ export function optionFor(version: Release): string | undefined {
 
 /** True if `release` is the same as `version` or newer. */
 export function isAtLeast(release: Release, version: Release): boolean {
-  return ordinalOf(release) >= ordinalOf(version);
+  return toSortableNumber(release) >= toSortableNumber(version);
 }
 
 /**
@@ -82,7 +82,7 @@ export function releasesAlike(release: Release): { readonly from: Release; reado
 const ordinals = new Map<Release, number>();
 
 /** Converts a release to a number that can be compared with `<` and `>`. */
-function ordinalOf(release: Release): number {
+function toSortableNumber(release: Release): number {
   const known = ordinals.get(release);
   if (known !== undefined) return known;
   const [major = 0, minor = 0, patch = 0] = release.split('.').map(Number);

@@ -167,7 +167,7 @@ export function withTracked(
   return { ...group, contenders };
 }
 
-const isOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
+const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
 /**
  * Returns the tracked objects that affect an instance, with their effective weights (measured with 2.2.7).
@@ -181,11 +181,11 @@ export function countedObjects(contender: Contender, member: ElectionMember): re
   const weightsCount = !syncGroup || syncGroup.countsMemberWeights;
   const own = member.tracked.flatMap((object): TrackedObject[] => {
     if (object.weight === 0) return [object];
-    if (isOwner(member)) return [];
+    if (isAddressOwner(member)) return [];
     if (weightsCount || object.kind === 'interface' || object.kind === 'process') return [object];
     return object.kind === 'file' && !object.ownWeight ? [{ ...object, weight: 0 }] : [];
   });
-  const hard = members.some(isOwner);
+  const hard = members.some(isAddressOwner);
   const shared = (syncGroup?.tracked ?? []).map((object) => (hard ? { ...object, weight: 0 } : object));
   // If both the instance and its sync group track an object, only the entry of the instance is used.
   const isKnown = ({ kind, name }: TrackedObject) =>
@@ -209,7 +209,7 @@ export function adjustmentOf(
   return weight > 0 === up ? weight * sign : 0;
 }
 
-function adjustments(contender: Contender, member: ElectionMember, conditions: Conditions) {
+function listPriorityAdjustments(contender: Contender, member: ElectionMember, conditions: Conditions) {
   return countedObjects(contender, member).map((object) =>
     adjustmentOf(object, object.isNeverUp ? 0 : stateOf(conditions, contender.node, object)),
   );
@@ -217,7 +217,9 @@ function adjustments(contender: Contender, member: ElectionMember, conditions: C
 
 /** True if the contender is in FAULT. One member in FAULT puts its whole sync group into FAULT. */
 export function isInFault(contender: Contender, conditions: Conditions): boolean {
-  return contender.members.some((member) => adjustments(contender, member, conditions).includes('fault'));
+  return contender.members.some((member) =>
+    listPriorityAdjustments(contender, member, conditions).includes('fault'),
+  );
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
@@ -226,7 +228,7 @@ export function priorityTerms(
   member: ElectionMember,
   conditions: Conditions,
 ): readonly number[] {
-  const terms = isOwner(member) ? [] : adjustments(contender, member, conditions);
+  const terms = isAddressOwner(member) ? [] : listPriorityAdjustments(contender, member, conditions);
   return [member.priority, ...terms.flatMap((term) => (term === 'fault' || term === 0 ? [] : term))];
 }
 
@@ -237,7 +239,7 @@ export function effectivePriority(
   member: ElectionMember,
   conditions: Conditions,
 ): number {
-  if (isOwner(member)) return ownerPriority;
+  if (isAddressOwner(member)) return ownerPriority;
   const total = priorityTerms(contender, member, conditions).reduce((sum, term) => sum + term, 0);
   return clamps === false ? total : Math.max(1, Math.min(254, total));
 }
@@ -268,7 +270,7 @@ export function ownersGiveWay(release: Release): boolean {
 }
 
 /** A check of a service that is stopped by the notify scripts of the same instance or sync group. */
-type OwnCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
+type SelfStoppedCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
 /** Returns all objects that the instances of a contender, or their sync group, track. */
 export function trackedBy({ members, syncGroup }: Contender): readonly TrackedObject[] {
@@ -276,9 +278,9 @@ export function trackedBy({ members, syncGroup }: Contender): readonly TrackedOb
 }
 
 /** Returns the checks that certainly test a service which the contender's own notify scripts stop. */
-function ownChecks(contender: Contender): OwnCheck[] {
+function findSelfStoppedChecks(contender: Contender): SelfStoppedCheck[] {
   return trackedBy(contender).filter(
-    (object): object is OwnCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
+    (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
 }
 
@@ -289,7 +291,7 @@ export function withAllServices(group: ElectionGroup): ElectionGroup {
 
 /** True if the notify scripts of the group stop a service that its own checks test. */
 export function stopsServices({ contenders }: ElectionGroup): boolean {
-  return contenders.some((contender) => ownChecks(contender).length > 0);
+  return contenders.some((contender) => findSelfStoppedChecks(contender).length > 0);
 }
 
 /**
@@ -306,7 +308,7 @@ export function stoppedServices(
   const stopped = new Set(conditions.stopped);
   for (const [index, contender] of group.contenders.entries()) {
     const isFaulty = isInFault(contender, conditions);
-    for (const object of ownChecks(contender)) {
+    for (const object of findSelfStoppedChecks(contender)) {
       const { state, isNoticedFirst } = object.stopped;
       const key = objectKey(contender.node, object);
       if (masters.includes(index)) stopped.delete(key);
@@ -413,9 +415,9 @@ export function settle(
   before: Masters,
   options: SettleOptions = {},
 ): readonly Settled[] {
-  if (!stopsServices(group)) return elect(group, conditions, before, options);
+  if (!stopsServices(group)) return runElection(group, conditions, before, options);
   const ready = { ...conditions, stopped: stoppedServices(group, conditions, before, 'at once') };
-  return elect(group, ready, before, options).flatMap((end) => {
+  return runElection(group, ready, before, options).flatMap((end) => {
     const stopped = stoppedServices(group, ready, end.masters);
     if (end.masters.join() === before.join() && isSame(stopped, ready.stopped)) return { ...end, stopped };
     // Notify scripts have started or stopped services. That changes the priorities, so the election runs again.
@@ -426,13 +428,13 @@ export function settle(
   });
 }
 
-function elect(
+function runElection(
   group: ElectionGroup,
   conditions: Conditions,
   before: Masters,
   { saidGoodbye = false, started = [] }: SettleOptions,
 ): readonly Settled[] {
-  const election = new Round(group, conditions, { saidGoodbye, started });
+  const election = new ElectionRound(group, conditions, { saidGoodbye, started });
   const ends = new Map<string, Settled>();
   const seen = new Set<string>();
   const masters = group.contenders.flatMap(({ node, members }, index) => {
@@ -440,7 +442,7 @@ function elect(
       started.includes(node) &&
       members.some(({ takesAtStart }) => takesAtStart) &&
       members.every(({ preempts, takesAtStart }) => preempts || takesAtStart);
-    return (takes || before.includes(index)) && election.isAble(index) ? [index] : [];
+    return (takes || before.includes(index)) && election.canBecomeMaster(index) ? [index] : [];
   });
   const waiting: Settled[] = [{ masters, withinMs: 0 }];
   for (let state = waiting.pop(); state; state = waiting.pop()) {
@@ -449,7 +451,7 @@ function elect(
     if (known && known.withinMs < state.withinMs) ends.set(key, state);
     if (seen.has(key)) continue;
     seen.add(key);
-    const next = election.next(state);
+    const next = election.findNextStates(state);
     if (next.length === 0) ends.set(key, state);
     else waiting.push(...next);
   }
@@ -468,7 +470,7 @@ interface Entry {
   readonly members: ReadonlyMap<string, { readonly member: ElectionMember; readonly priority: number }>;
 }
 
-class Round {
+class ElectionRound {
   private readonly entries: readonly Entry[];
   private readonly options: Required<SettleOptions>;
 
@@ -486,28 +488,28 @@ class Round {
     }));
   }
 
-  isAble(index: number): boolean {
+  canBecomeMaster(index: number): boolean {
     return this.entries[index]?.able ?? false;
   }
 
   /** Returns the states that can follow the given state. The list is empty if the state is stable. */
-  next({ masters, withinMs }: Settled): Settled[] {
-    const yielding = masters.filter((index) => masters.some((other) => this.yields(index, other)));
+  findNextStates({ masters, withinMs }: Settled): Settled[] {
+    const yielding = masters.filter((index) => masters.some((other) => this.yieldsToMaster(index, other)));
     if (yielding.length > 0) {
-      const without = (gone: readonly number[]) => ({
+      const removeMasters = (gone: readonly number[]) => ({
         masters: masters.filter((index) => !gone.includes(index)),
         withinMs,
       });
       // If every master would yield to another one, the first advert decides, so any of them may step down.
       return yielding.length < masters.length
-        ? [without(yielding)]
-        : yielding.map((master) => without([master]));
+        ? [removeMasters(yielding)]
+        : yielding.map((master) => removeMasters([master]));
     }
     const wanting = this.entries.flatMap((entry, index) =>
-      entry.able && !masters.includes(index) && this.wants(index, masters) ? [index] : [],
+      entry.able && !masters.includes(index) && this.wantsToTakeOver(index, masters) ? [index] : [],
     );
     if (wanting.length === 0) return [];
-    const waits = wanting.map((index) => this.waitMs(index, masters));
+    const waits = wanting.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = wanting.filter((_, place) => waits[place] === shortest);
     // Any of the backups with the shortest wait may advertise first. The others accept its advert, whatever their
@@ -521,29 +523,31 @@ class Round {
   /**
    * True if one master steps down because of another master's advert. One losing instance demotes its whole sync group.
    */
-  private yields(index: number, other: number): boolean {
-    return this.pairs(index, other).some(([own, heard]) => {
+  private yieldsToMaster(index: number, other: number): boolean {
+    return this.pairCompetingInstances(index, other).some(([own, heard]) => {
       if (own.priority !== heard.priority) return own.priority < heard.priority;
-      if (own.member.givesWayToOwner) return !this.hasStarted(index) || this.hasStarted(other);
+      if (own.member.givesWayToOwner) return !this.hasJustStarted(index) || this.hasJustStarted(other);
       const [mine, theirs] = [own.member.sourceAddress, heard.member.sourceAddress];
       return mine === undefined || theirs === undefined || mine < theirs;
     });
   }
 
   /** True if Keepalived has just started on this node. Such a node advertises first. */
-  private hasStarted(index: number): boolean {
+  private hasJustStarted(index: number): boolean {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
   /** True if a backup takes over. That requires that none of its instances accepts any current master. */
-  private wants(index: number, masters: Masters): boolean {
+  private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
-      this.pairs(index, master).every(([own, heard]) => own.member.preempts && own.priority > heard.priority),
+      this.pairCompetingInstances(index, master).every(
+        ([own, heard]) => own.member.preempts && own.priority > heard.priority,
+      ),
     );
   }
 
-  private waitMs(index: number, masters: Masters): number {
-    const preempts = masters.some((master) => this.pairs(index, master).length > 0);
+  private getTakeoverDelayMs(index: number, masters: Masters): number {
+    const preempts = masters.some((master) => this.pairCompetingInstances(index, master).length > 0);
     const members = [...(this.entries[index]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
@@ -554,12 +558,12 @@ class Round {
   }
 
   /** Pairs the instances of two contenders on different nodes, wherever the first accepts the adverts of the second. */
-  private pairs(index: number, other: number) {
+  private pairCompetingInstances(index: number, other: number) {
     const [own, heard] = [this.entries[index], this.entries[other]];
     if (!own || !heard || own.contender.node === heard.contender.node) return [];
     return [...own.members].flatMap(([instance, mine]) => {
       const theirs = heard.members.get(instance);
-      return theirs && hears(mine.member, theirs.member) ? [[mine, theirs] as const] : [];
+      return theirs && acceptsAdvertsFrom(mine.member, theirs.member) ? [[mine, theirs] as const] : [];
     });
   }
 }
@@ -568,7 +572,7 @@ class Round {
  * True if the receiver accepts the adverts of the sender. Both must have the same virtual router ID, VRRP version and
  * addresses. In version 2, they must also have the same advert interval.
  */
-function hears(receiver: ElectionMember, sender: ElectionMember): boolean {
+function acceptsAdvertsFrom(receiver: ElectionMember, sender: ElectionMember): boolean {
   if (receiver.virtualRouterId !== sender.virtualRouterId || receiver.version !== sender.version)
     return false;
   if (receiver.version === 2 && receiver.advertIntervalMs !== sender.advertIntervalMs) return false;

@@ -1,4 +1,9 @@
-import { type ConfigurationAst, linesOf, missingCloses, type Statement } from '../../grammar/ast/nodes.ts';
+import {
+  type ConfigurationAst,
+  findMissingClosingBraces,
+  iterateLinesAndBraces,
+  type Statement,
+} from '../../grammar/ast/nodes.ts';
 import { lookUp, rootTable, similarWord } from '../../grammar/directives/index.ts';
 import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
@@ -7,27 +12,29 @@ import { keepalivedFindings } from './findings.ts';
 import type { GlobalDefinitions, VrrpInstance } from './node-configuration.ts';
 import { argumentOf, argumentSpan, type BoundDirective, childrenNamed } from './words/bound-directive.ts';
 import { addressKey, isLinkLocal } from './words/ip-address.ts';
-import { canBeInterface } from './words/reading-log.ts';
+import { isValidInterfaceName } from './words/reading-log.ts';
 
 /** Reports the instance settings that make Keepalived exit. */
-export function fatalProblems(
+export function findFatalProblems(
   instances: readonly VrrpInstance[],
   { dynamicInterfaces }: GlobalDefinitions,
   release: Release,
   isAssumed: boolean,
 ): Diagnostic[] {
-  const twins = [...groupedBy(instances, identifierSpace).values()].flatMap((space) =>
+  const twins = [...groupedBy(instances, routerIdScopeOf).values()].flatMap((space) =>
     space.flatMap((instance, index) => {
-      const twin = space.find((earlier, place) => place < index && inConflict(earlier, instance));
-      return twin ? sameRouterId(instance, twin) : [];
+      const twin = space.find(
+        (earlier, place) => place < index && haveConflictingRouterIds(earlier, instance),
+      );
+      return twin ? reportDuplicateRouterId(instance, twin) : [];
     }),
   );
   const others = instances.flatMap((instance) => [
-    routerIdProblem(instance),
-    interfaceProblem(instance, release, isAssumed),
-    addressProblem(instance, release),
-    dynamicInterfaces.value ? [] : deviceProblem(instance),
-    strictProblem(instance, release),
+    checkVirtualRouterId(instance),
+    checkInstanceInterface(instance, release, isAssumed),
+    checkRequiredAddress(instance, release),
+    dynamicInterfaces.value ? [] : checkAddressDevices(instance),
+    checkUnicastInStrictMode(instance, release),
   ]);
   return [...others.flat(), ...twins];
 }
@@ -39,7 +46,7 @@ function lacksValue({ directive }: VrrpInstance, keyword: string): boolean {
   );
 }
 
-function lastLine({ directive }: VrrpInstance, keyword: string): BoundDirective | undefined {
+function findLastLine({ directive }: VrrpInstance, keyword: string): BoundDirective | undefined {
   return directive.children.findLast((child) => child.directive.words[0].value === keyword);
 }
 
@@ -47,8 +54,8 @@ function lastLine({ directive }: VrrpInstance, keyword: string): BoundDirective 
  * Returns the position for an error about a keyword's value. That is the keyword's line, or a line with a misspelling
  * of the keyword, or else the first line of the instance.
  */
-function placeOfValue(instance: VrrpInstance, keyword: string): Span {
-  const given = lastLine(instance, keyword);
+function findValueSpan(instance: VrrpInstance, keyword: string): Span {
+  const given = findLastLine(instance, keyword);
   if (given) return argumentSpan(given);
   const misspelt = instance.directive.children.find(
     ({ verdict, directive: { words } }) =>
@@ -57,19 +64,19 @@ function placeOfValue(instance: VrrpInstance, keyword: string): Span {
   return misspelt?.directive.words[0].span ?? instance.directive.directive.span;
 }
 
-function routerIdProblem(instance: VrrpInstance): Diagnostic | [] {
+function checkVirtualRouterId(instance: VrrpInstance): Diagnostic | [] {
   if (instance.virtualRouterId.value !== 0 || lacksValue(instance, 'virtual_router_id')) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no valid virtual_router_id`,
     detail: 'Keepalived exits. The nodes of an instance need this ID to find each other.',
-    at: placeOfValue(instance, 'virtual_router_id'),
+    at: findValueSpan(instance, 'virtual_router_id'),
     help: 'give it a virtual_router_id from 1 to 255, the same on every node',
   });
 }
 
 /** Reports a `dev` option that cannot name an interface on any host, such as the alias eth0:1. */
-function deviceProblem({ addresses }: VrrpInstance): Diagnostic | [] {
-  const found = addresses.find(({ device }) => device !== undefined && !canBeInterface(device));
+function checkAddressDevices({ addresses }: VrrpInstance): Diagnostic | [] {
+  const found = addresses.find(({ device }) => device !== undefined && !isValidInterfaceName(device));
   const { words } = found?.from.directive ?? { words: [] };
   const device = words.find((_, index) => words[index - 1]?.value === 'dev');
   if (!found || !device) return [];
@@ -93,7 +100,11 @@ function alwaysNeedsInterface(release: Release): boolean {
 }
 
 /** Warns about a unicast instance without an interface, which only some releases of Keepalived can run. */
-function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
+function checkUnicastWithoutInterface(
+  instance: VrrpInstance,
+  release: Release,
+  isAssumed: boolean,
+): Diagnostic | [] {
   const source = instance.sourceAddress.value;
   const isLocal = source !== undefined && isLinkLocal(source);
   const isSure = alwaysNeedsInterface(release) || isLocal;
@@ -107,11 +118,16 @@ function unicastProblem(instance: VrrpInstance, release: Release, isAssumed: boo
   });
 }
 
-function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: boolean): Diagnostic | [] {
+function checkInstanceInterface(
+  instance: VrrpInstance,
+  release: Release,
+  isAssumed: boolean,
+): Diagnostic | [] {
   if (instance.interface.value !== undefined || lacksValue(instance, 'interface')) return [];
   const isUnicast = instance.unicastPeers.length > 0;
-  if (isUnicast && instance.sourceAddress.value) return unicastProblem(instance, release, isAssumed);
-  const given = lastLine(instance, 'interface');
+  if (isUnicast && instance.sourceAddress.value)
+    return checkUnicastWithoutInterface(instance, release, isAssumed);
+  const given = findLastLine(instance, 'interface');
   const detail = alwaysNeedsInterface(release)
     ? `Keepalived exits: in ${release} every instance needs an interface.`
     : isUnicast
@@ -120,14 +136,14 @@ function interfaceProblem(instance: VrrpInstance, release: Release, isAssumed: b
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no interface${given ? ' that it can run on' : ''}`,
     detail,
-    at: placeOfValue(instance, 'interface'),
+    at: findValueSpan(instance, 'interface'),
     help: given ? 'give the name of a network interface' : 'add: interface NAME',
     // The name may have been copied from the output of `ip`, which prints a colon after it.
     suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },
   });
 }
 
-function addressProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
+function checkRequiredAddress(instance: VrrpInstance, release: Release): Diagnostic | [] {
   if (instance.addresses.some(({ excluded }) => !excluded)) return [];
   // Strict mode overrides no_virtual_ipaddress (tested with 2.2.8, 2.3.4 and 2.4.3).
   const mayLackOne = childrenNamed(instance.directive, 'no_virtual_ipaddress').length > 0;
@@ -153,7 +169,7 @@ function addressProblem(instance: VrrpInstance, release: Release): Diagnostic | 
  * Reports unicast peers in strict mode, which Keepalived refuses if the instance has an interface. Releases 2.2.5 to
  * 2.3 accept them, because they run the check before they have read the peers.
  */
-function strictProblem(instance: VrrpInstance, release: Release): Diagnostic | [] {
+function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
   const checksTooEarly = isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.4.0');
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
@@ -169,7 +185,7 @@ function strictProblem(instance: VrrpInstance, release: Release): Diagnostic | [
  * Returns a key that is equal for instances whose virtual router IDs can conflict. Unicast and multicast instances
  * never conflict. Multicast instances conflict only on the same interface and multicast group.
  */
-function identifierSpace(instance: VrrpInstance): string {
+function routerIdScopeOf(instance: VrrpInstance): string {
   const { family, virtualRouterId, unicastPeers, multicastGroup } = instance;
   const group = multicastGroup.value ? addressKey(multicastGroup.value) : '';
   const place = unicastPeers.length > 0 ? 'unicast' : `${instance.interface.value} ${group}`;
@@ -180,22 +196,22 @@ function identifierSpace(instance: VrrpInstance): string {
  * True if two instances with the same virtual router ID conflict. Unicast instances conflict only if they have the same
  * source address and a common peer.
  */
-function inConflict(one: VrrpInstance, other: VrrpInstance): boolean {
+function haveConflictingRouterIds(one: VrrpInstance, other: VrrpInstance): boolean {
   if (one.virtualRouterId.value === 0) return false;
   if (one.unicastPeers.length === 0) return true;
   const [first, second] = [one.interface.value, other.interface.value];
   if (first !== undefined && second !== undefined && first !== second) return false;
-  if (sourceKey(one) !== sourceKey(other)) return false;
+  if (sourceAddressKeyOf(one) !== sourceAddressKeyOf(other)) return false;
   const peers = new Set(one.unicastPeers.map(({ address }) => addressKey(address)));
   return other.unicastPeers.some(({ address }) => peers.has(addressKey(address)));
 }
 
-function sourceKey({ sourceAddress }: VrrpInstance): string {
+function sourceAddressKeyOf({ sourceAddress }: VrrpInstance): string {
   return sourceAddress.value ? addressKey(sourceAddress.value) : 'the interface’s own';
 }
 
-function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
-  const place = ({ virtualRouterId, directive }: VrrpInstance) =>
+function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
+  const routerIdSpanOf = ({ virtualRouterId, directive }: VrrpInstance) =>
     (virtualRouterId.from ?? directive).directive.span;
   const isUnicast = instance.unicastPeers.length > 0;
   // If state or priority differ, the two blocks are probably one instance as configured for two nodes.
@@ -206,8 +222,8 @@ function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
     detail: isUnicast
       ? 'Keepalived exits: two instances with the same source and peer need different virtual router IDs.'
       : 'Keepalived exits: two instances of the same address family on one interface need different virtual router IDs.',
-    at: place(instance),
-    notes: [{ text: 'the other one is here', at: place(twin) }],
+    at: routerIdSpanOf(instance),
+    notes: [{ text: 'the other one is here', at: routerIdSpanOf(twin) }],
     help: areNodes
       ? 'give each instance its own virtual_router_id; if the files of two nodes were pasted into one, give each node its own file'
       : 'give each instance its own virtual_router_id',
@@ -219,20 +235,20 @@ function sameRouterId(instance: VrrpInstance, twin: VrrpInstance): Diagnostic {
  * starts the VRRP process only if it finds a VRRP block. It skips other blocks by counting braces, so it finds nothing
  * after a missing }. This happens even though the VRRP process itself could read the instances.
  */
-export function parentProblem(
+export function checkVrrpProcessStarts(
   ast: ConfigurationAst,
   instances: readonly VrrpInstance[],
   release: Release,
 ): Diagnostic | undefined {
   const [first] = instances;
-  if (!first || parentSees(ast.statements, release)) return undefined;
+  if (!first || parentProcessFindsVrrpBlock(ast.statements, release)) return undefined;
   const open = ast.statements.flatMap((statement) =>
     statement.kind === 'directive' && statement.block && !statement.block.close ? [statement] : [],
   );
   return report(keepalivedFindings.vrrpNotStarted, {
     summary: `vrrp_instance ${first.name} is inside another block, according to the braces`,
     detail: 'Keepalived does not start its VRRP process: no instance of this file runs.',
-    at: missingCloses(ast.statements)[0]?.before.span ?? first.directive.directive.span,
+    at: findMissingClosingBraces(ast.statements)[0]?.before.span ?? first.directive.directive.span,
     notes: open.map(({ span }) => ({ text: 'this block is not closed', at: span })),
     help: 'add the missing } before it',
   });
@@ -242,11 +258,11 @@ export function parentProblem(
 const startsVrrp = new Set(['vrrp_instance', 'static_ipaddress', 'static_routes', 'static_rules']);
 
 /** True if Keepalived's parent process finds a VRRP block. The parent reads global_defs and skips all other blocks. */
-function parentSees(statements: readonly Statement[], release: Release): boolean {
+function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: Release): boolean {
   let table = rootTable;
   let skipped = 0;
   let awaited: 'skipped' | 'list' | undefined;
-  for (const read of linesOf(statements)) {
+  for (const read of iterateLinesAndBraces(statements)) {
     const line = typeof read === 'string' ? read : read.words[0].value;
     const entered = awaited;
     awaited = undefined;

@@ -1,5 +1,5 @@
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
-import { readAnnouncement } from './instances/announcement.ts';
+import { readGarpSettings } from './instances/announcement.ts';
 import { readScriptCall, readUser, type ScriptUser } from './tracking/vrrp-script.ts';
 import { readUmask } from './umask.ts';
 import {
@@ -13,15 +13,15 @@ import {
   type Family,
   type IpAddress,
   isMulticast,
-  parseBareAddress,
+  parseAddressIgnoringSuffix,
   parseIpAddress,
 } from './words/ip-address.ts';
 import {
   type Reading,
   type ReadingLog,
   readBoolean,
-  readLenientWhole,
-  readSecondsMs,
+  readLenientInteger,
+  readSecondsAsMs,
   type Setting,
 } from './words/reading-log.ts';
 
@@ -33,65 +33,70 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
   const globals = {
     children: childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children),
   };
-  const flag = (keyword: string) => log.isOn(globals, keyword);
-  const bool = (keyword: string) => log.last(globals, keyword, false, readBoolean);
+  const readFlag = (keyword: string) => log.readFlagSetting(globals, keyword);
+  const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
   // Up to 2.2, Keepalived ignores the argument of these keywords, so `vrrp_strict off` turns strict mode on.
-  const boolFrom23 = isAtLeast(log.release, '2.3.0') ? bool : flag;
-  const [alertOfAll, alertOfVrrp] = [bool('smtp_alert'), bool('smtp_alert_vrrp')];
-  const interval = (keyword: string) => log.last(globals, keyword, 0, readSecondsMs);
-  const vmacPrefix = firstLine(globals, 'vmac_prefix', log);
-  const version = log.last(globals, 'vrrp_version', 2, readLenientWhole);
+  const boolFrom23 = isAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
+  const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
+  const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
+  const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
+  const version = log.readLastSetting(globals, 'vrrp_version', 2, readLenientInteger);
   // The following values are not used. They are read only to report repeated lines and invalid values.
-  firstLine(globals, 'vmac_addr_prefix', log);
+  findFirstLineWithValue(globals, 'vmac_addr_prefix', log);
   for (const keyword of ['log_unknown_vrids', 'fifo_write_vrrp_states_on_reload', 'vrrp_check_unicast_src'])
-    flag(keyword);
-  for (const keyword of ['vrrp_lower_prio_no_advert', 'vrrp_higher_prio_send_advert']) bool(keyword);
-  for (const keyword of ['vrrp_garp_interval', 'vrrp_gna_interval']) interval(keyword);
+    readFlag(keyword);
+  for (const keyword of ['vrrp_lower_prio_no_advert', 'vrrp_higher_prio_send_advert'])
+    readBooleanSetting(keyword);
+  for (const keyword of ['vrrp_garp_interval', 'vrrp_gna_interval']) readInterval(keyword);
   boolFrom23('vrrp_skip_check_adv_addr');
-  const scriptUser = log.last(globals, 'script_user', { user: 'root' }, readUser);
+  const scriptUser = log.readLastSetting(globals, 'script_user', { user: 'root' }, readUser);
   return {
-    announcement: readAnnouncement(globals, log),
+    announcement: readGarpSettings(globals, log),
     multicastGroups: {
-      ipv4: readGroup(globals, 'vrrp_mcast_group4', 'ipv4', '224.0.0.18', log),
-      ipv6: readGroup(globals, 'vrrp_mcast_group6', 'ipv6', 'ff02::12', log),
+      ipv4: readMulticastGroup(globals, 'vrrp_mcast_group4', 'ipv4', '224.0.0.18', log),
+      ipv6: readMulticastGroup(globals, 'vrrp_mcast_group6', 'ipv6', 'ff02::12', log),
     },
     /** The default strict mode for instances that do not set strict_mode. */
     strict: boolFrom23('vrrp_strict'),
     smtpAlert: alertOfVrrp.from ? alertOfVrrp : alertOfAll,
-    notifiesPriorityChanges: bool('vrrp_notify_priority_changes'),
+    notifiesPriorityChanges: readBooleanSetting('vrrp_notify_priority_changes'),
     /** True if Keepalived accepts interfaces that do not exist yet. */
-    dynamicInterfaces: flag('dynamic_interfaces'),
+    dynamicInterfaces: readFlag('dynamic_interfaces'),
     /** The interface for static addresses that have no `dev` option. */
-    defaultInterface: log.last(globals, 'default_interface', 'eth0', (line) => {
+    defaultInterface: log.readLastSetting(globals, 'default_interface', 'eth0', (line) => {
       const name = argumentOf(line);
       return name === '' ? { problem: 'no name is given' } : { value: name };
     }),
-    startupDelayMs: interval('vrrp_startup_delay'),
+    startupDelayMs: readInterval('vrrp_startup_delay'),
     /** The time after the system boot before VRRP starts. The keyword exists since 2.4. */
-    delayAfterBootMs: interval('vrrp_delay_after_boot'),
+    delayAfterBootMs: readInterval('vrrp_delay_after_boot'),
     vmacPrefix: { value: vmacPrefix ? argumentOf(vmacPrefix) : 'vrrp', from: vmacPrefix },
     notifyFifo: readFifo(globals, 'notify_fifo', log),
     vrrpNotifyFifo: readFifo(globals, 'vrrp_notify_fifo', log),
     umask: readUmask(globals, log),
-    startupScript: readTimedScript(globals, 'startup_script', log),
-    shutdownScript: readTimedScript(globals, 'shutdown_script', log),
+    startupScript: readScriptWithTimeout(globals, 'startup_script', log),
+    shutdownScript: readScriptWithTimeout(globals, 'shutdown_script', log),
     vrrpVersion: { ...version, value: version.value === 3 ? 3 : 2 } as Setting<2 | 3>,
-    downTimerAdverts: log.last(globals, 'vrrp_down_timer_adverts', 3, readLenientWhole),
+    downTimerAdverts: log.readLastSetting(globals, 'vrrp_down_timer_adverts', 3, readLenientInteger),
     /** The default user for scripts. Releases up to 1.2 run all scripts as root. */
     scriptUser:
       scriptUser.from || !isAtLeast(log.release, '1.3.0')
         ? scriptUser
-        : secureUser(globals.children, log.release),
+        : findScriptSecurityUser(globals.children, log.release),
   };
 }
 
 /** Returns the first line that has this keyword and a value. Keepalived ignores the later lines. */
-function firstLine(globals: BlockContent, keyword: string, log: ReadingLog): BoundDirective | undefined {
+function findFirstLineWithValue(
+  globals: BlockContent,
+  keyword: string,
+  log: ReadingLog,
+): BoundDirective | undefined {
   const lines = childrenNamed(globals, keyword).filter(({ directive }) => directive.words.length > 1);
-  return log.first({ children: lines }, keyword, (line) => ({ value: line }));
+  return log.readFirstSetting({ children: lines }, keyword, (line) => ({ value: line }));
 }
 
-function readGroup(
+function readMulticastGroup(
   globals: BlockContent,
   keyword: string,
   family: Family,
@@ -99,8 +104,8 @@ function readGroup(
   log: ReadingLog,
 ): Setting<IpAddress> {
   const standard = parseIpAddress(fallback) ?? { family, value: 0n, text: fallback };
-  return log.last(globals, keyword, standard, (line): Reading<IpAddress> => {
-    const value = parseBareAddress(argumentOf(line));
+  return log.readLastSetting(globals, keyword, standard, (line): Reading<IpAddress> => {
+    const value = parseAddressIgnoringSuffix(argumentOf(line));
     if (value?.family === family && isMulticast(value, 'any')) return { value };
     return { problem: `not a multicast address of ${family}` };
   });
@@ -114,7 +119,10 @@ const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
  * missing, Keepalived drops the script instead of using root (since 1.3.6, tested with 2.2.7). Keepalived chooses the
  * default user only once, so an earlier line may already have selected root.
  */
-function secureUser(lines: readonly BoundDirective[], release: Release): Setting<ScriptUser> | undefined {
+function findScriptSecurityUser(
+  lines: readonly BoundDirective[],
+  release: Release,
+): Setting<ScriptUser> | undefined {
   const from = lines.find(({ directive }) => {
     const keyword = directive.words[0].value;
     if (keyword === 'enable_script_security') return true;
@@ -125,7 +133,7 @@ function secureUser(lines: readonly BoundDirective[], release: Release): Setting
 }
 
 /** Returns the user that a line names, or else the user from the last script_user line before it. */
-function userOf(
+function resolveScriptUser(
   [user, group]: readonly string[],
   line: BoundDirective,
   globals: BlockContent,
@@ -139,30 +147,31 @@ function userOf(
 }
 
 function readScript(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const from = firstLine(globals, keyword, log);
+  const from = findFirstLineWithValue(globals, keyword, log);
   if (!from) return undefined;
   const { argv, rest } = readScriptCall(from.directive.text, log.release);
   const before = globals.children.slice(0, globals.children.indexOf(from));
-  const user = secureUser(before, log.release)?.value;
-  if (argv.length > 0) return { argv, from, ...(user && { user }), ...userOf(rest, from, globals) };
-  log.ignore(from, 'Keepalived cannot split the command into words, and ignores the script.');
+  const user = findScriptSecurityUser(before, log.release)?.value;
+  if (argv.length > 0)
+    return { argv, from, ...(user && { user }), ...resolveScriptUser(rest, from, globals) };
+  log.markIgnored(from, 'Keepalived cannot split the command into words, and ignores the script.');
   return undefined;
 }
 
-function readTimedScript(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const timeout = log.last(globals, `${keyword}_timeout`, 10, readLenientWhole);
+function readScriptWithTimeout(globals: BlockContent, keyword: string, log: ReadingLog) {
+  const timeout = log.readLastSetting(globals, `${keyword}_timeout`, 10, readLenientInteger);
   const script = readScript(globals, keyword, log);
   return script && { ...script, timeoutSeconds: timeout.value };
 }
 
 /** Reads the path of a notify FIFO, to which Keepalived writes state changes, and the script that reads the FIFO. */
 function readFifo(globals: BlockContent, keyword: string, log: ReadingLog) {
-  const line = firstLine(globals, keyword, log);
+  const line = findFirstLineWithValue(globals, keyword, log);
   const script = readScript(globals, `${keyword}_script`, log);
   const [path, ...user] = line ? argumentsOf(line) : [];
   return {
     ...(path !== undefined && { path }),
-    ...(line && userOf(user, line, globals)),
+    ...(line && resolveScriptUser(user, line, globals)),
     ...(script && { script }),
   };
 }

@@ -46,33 +46,33 @@ const value = String.raw`(?!["']?[-/$<{@*])(?:"[^"]+"|'[^']+'|[^\s"']+)`;
 
 const name = 'pass(?:w(?:or)?d|phrase)?|pwd|secret|token|api[-_]?key';
 
-const after = (before: string, flags = 'gi') => new RegExp(`(${before})${value}`, flags);
+const buildPasswordPattern = (before: string, flags = 'gi') => new RegExp(`(${before})${value}`, flags);
 
 /** Builds a pattern for an option that takes a password only in certain programs, such as -p in mysql. */
-const option = (programs: string, letter: string) =>
-  after(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?-${letter}`, 'g');
+const buildPasswordOptionPattern = (programs: string, letter: string) =>
+  buildPasswordPattern(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)?-${letter}`, 'g');
 
 /** The patterns that find passwords in a command. The first group of each is the text before the password. */
-const places = [
-  after(String.raw`(?:^|[\s"'])--?[\w-]*(?:${name})(?:=|\s+)`),
-  after(String.raw`\b\w*(?:${name}|rediscli_auth)=`),
-  after(String.raw`[\s"'](?:pass|pwd|secret|token)\s+`),
-  after(String.raw`\b(?:authorization:\s*\w+|x-[\w-]*(?:token|key):)\s+`),
+const passwordPatterns = [
+  buildPasswordPattern(String.raw`(?:^|[\s"'])--?[\w-]*(?:${name})(?:=|\s+)`),
+  buildPasswordPattern(String.raw`\b\w*(?:${name}|rediscli_auth)=`),
+  buildPasswordPattern(String.raw`[\s"'](?:pass|pwd|secret|token)\s+`),
+  buildPasswordPattern(String.raw`\b(?:authorization:\s*\w+|x-[\w-]*(?:token|key):)\s+`),
   /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
-  option('curl|wget', String.raw`(?:u|-(?:proxy-)?user)[\s=]*["']?[^\s:"']+:`),
-  option('mysql|maria', 'p'),
-  option('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
+  buildPasswordOptionPattern('curl|wget', String.raw`(?:u|-(?:proxy-)?user)[\s=]*["']?[^\s:"']+:`),
+  buildPasswordOptionPattern('mysql|maria', 'p'),
+  buildPasswordOptionPattern('redis-cli|valkey-cli|keydb-cli', String.raw`a\s+`),
   // Galera's clustercheck takes the user as its first argument and the password as its second.
-  after(String.raw`\bclustercheck\s+[^\s"'-]\S*\s+`),
-  option('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
-  option('ldap', String.raw`w\s*`),
+  buildPasswordPattern(String.raw`\bclustercheck\s+[^\s"'-]\S*\s+`),
+  buildPasswordOptionPattern('sshpass|mongo|rabbitmqadmin|cqlsh', String.raw`p\s*`),
+  buildPasswordOptionPattern('ldap', String.raw`w\s*`),
 ];
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function withoutCommandPasswords(line: string): string {
   // Most lines contain no option or assignment, so this quick test avoids the slower patterns.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
-  return places.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
+  return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }
 
 export function hasCommandPassword(text: string): boolean {

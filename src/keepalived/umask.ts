@@ -8,7 +8,7 @@ export const usualUmask = 0o177;
 
 /** Reads the umask of the Keepalived process, which its scripts inherit. */
 export function readUmask(globals: BlockContent, log: ReadingLog): Setting<number> {
-  return log.last(globals, 'umask', defaultUmaskOf(log.release), readUmaskLine);
+  return log.readLastSetting(globals, 'umask', defaultUmaskOf(log.release), readUmaskLine);
 }
 
 /** Returns the default umask of a release, according to keepalived/core/main.c. */

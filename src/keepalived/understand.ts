@@ -1,23 +1,27 @@
 import type { ConfigurationAst } from '../../grammar/ast/nodes.ts';
 import type { Diagnostic, Reported } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
-import { fatalProblems, parentProblem } from './fatal-problems.ts';
+import { checkVrrpProcessStarts, findFatalProblems } from './fatal-problems.ts';
 import { readGlobals } from './global-settings.ts';
-import { checkInterfaceSettings, checkUntrackedInterface, copiedInterfaces } from './instances/interfaces.ts';
-import { readSyncGroup, settleMembers, settleSyncGroups } from './instances/sync-group.ts';
+import {
+  checkDontTrackPrimary,
+  checkInterfaceSettings,
+  findMiscopiedInterfaceNames,
+} from './instances/interfaces.ts';
+import { applySyncGroupSettings, finaliseSyncGroups, readSyncGroup } from './instances/sync-group.ts';
 import { readVrrpInstance } from './instances/vrrp-instance.ts';
 import { readLvs } from './lvs/lvs-configuration.ts';
-import { mistakesIn } from './mistakes/index.ts';
-import { untrackedScripts } from './mistakes/scripts.ts';
+import { findCommonMistakes } from './mistakes/index.ts';
+import { findUntrackedScripts } from './mistakes/scripts.ts';
 import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configuration.ts';
 import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
 import { Definitions } from './tracking/tracked-objects.ts';
 import { bind } from './words/bind.ts';
 import { type BoundDirective, walkBound } from './words/bound-directive.ts';
-import { withoutConsequences } from './words/one-mistake-one-message.ts';
+import { removeFollowUpMessages } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
-import { wordsOfRelease } from './words/words-before-quotes.ts';
+import { applyOldQuoteRules } from './words/words-before-quotes.ts';
 
 /**
  * Interprets a syntax tree as the given release of Keepalived does. The diagnostics report where Keepalived's
@@ -31,7 +35,7 @@ export function understand(
   lacksFiles = false,
 ): Reported<NodeConfiguration> {
   const release = given ?? defaultRelease;
-  const words = wordsOfRelease(ast, release);
+  const words = applyOldQuoteRules(ast, release);
   const { ast: shown, secrets, passwords } = maskSecrets(words.value);
   const bound = bind(shown, release);
   const log = new ReadingLog(release);
@@ -52,7 +56,7 @@ export function understand(
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);
       instances.push(instance);
-      checkUntrackedInterface(instance, log);
+      checkDontTrackPrimary(instance, log);
       const name = instance.virtualInterface?.name;
       if (name !== undefined) interfacesTaken.add(name);
     } else if (keyword === 'vrrp_sync_group')
@@ -70,26 +74,30 @@ export function understand(
     trackFiles: [...definitions.trackFiles.values()],
     trackProcesses: [...definitions.trackProcesses.values()],
     bfdInstances: definitions.bfdInstances,
-    ...statics.settle(new Set(instances.map(({ name }) => name))),
+    ...statics.finaliseEntries(new Set(instances.map(({ name }) => name))),
     ...readLvs(blocks, globals.scriptUser?.value, definitions, log),
-    instances: settleMembers(instances, syncGroups, globals, log),
-    syncGroups: settleSyncGroups(syncGroups, instances, log),
-    ignored: collectIgnored(bound.value, log),
+    instances: applySyncGroupSettings(instances, syncGroups, globals, log),
+    syncGroups: finaliseSyncGroups(syncGroups, instances, log),
+    ignored: collectIgnoredDirectives(bound.value, log),
     secrets,
     passwords,
   };
   // If Keepalived never starts its VRRP process, other errors in the instances do not matter.
   const fatal =
-    parentProblem(shown, instances, release) ?? fatalProblems(instances, globals, release, !given);
-  const said = [words.diagnostics, bound.diagnostics, withoutIdle(log.diagnostics, value)];
-  const mistakes = [copiedInterfaces(bound.value), mistakesIn(ast, value)];
+    checkVrrpProcessStarts(shown, instances, release) ??
+    findFatalProblems(instances, globals, release, !given);
+  const said = [words.diagnostics, bound.diagnostics, dropMessagesOfUnusedScripts(log.diagnostics, value)];
+  const mistakes = [findMiscopiedInterfaceNames(bound.value), findCommonMistakes(ast, value)];
   const diagnostics = [...said, fatal, ...mistakes].flat();
-  return { value, diagnostics: withoutConsequences(diagnostics, shown) };
+  return { value, diagnostics: removeFollowUpMessages(diagnostics, shown) };
 }
 
 /** Removes the warnings and notes about vrrp_scripts that nothing tracks, because those scripts never run. */
-function withoutIdle(diagnostics: readonly Diagnostic[], configuration: NodeConfiguration): Diagnostic[] {
-  const blocks = untrackedScripts(configuration).map(({ directive }) => directive.directive);
+function dropMessagesOfUnusedScripts(
+  diagnostics: readonly Diagnostic[],
+  configuration: NodeConfiguration,
+): Diagnostic[] {
+  const blocks = findUntrackedScripts(configuration).map(({ directive }) => directive.directive);
   return diagnostics.filter(
     ({ at, severity }) =>
       severity === 'error' ||
@@ -101,7 +109,10 @@ function withoutIdle(diagnostics: readonly Diagnostic[], configuration: NodeConf
 }
 
 /** Collects all directives that Keepalived ignores, with the reasons. That includes the content of ignored blocks. */
-function collectIgnored(directives: readonly BoundDirective[], log: ReadingLog): Map<BoundDirective, string> {
+function collectIgnoredDirectives(
+  directives: readonly BoundDirective[],
+  log: ReadingLog,
+): Map<BoundDirective, string> {
   const ignored = new Map(log.ignored);
   for (const bound of walkBound(directives)) {
     if (bound.verdict?.kind === 'ignored') ignored.set(bound, bound.verdict.reason);

@@ -4,11 +4,11 @@ import { readNode } from '../../grammar/reader/read-node.ts';
 import {
   changedReleases,
   isAtLeast,
-  optionFor,
   type Release,
   releaseNamed,
   releasesAlike,
   series,
+  toKeepalivedOptionValue,
 } from '../../grammar/source/release.ts';
 import { memoryTree } from '../memory-tree.ts';
 
@@ -45,8 +45,8 @@ describe('a release', () => {
   });
 
   it('is asked for by its series where that stands for it or a later one', () => {
-    expect(optionFor('2.3.3')).toBe('2.3');
-    expect(optionFor('1.2.24')).toBe('1.2.24');
+    expect(toKeepalivedOptionValue('2.3.3')).toBe('2.3');
+    expect(toKeepalivedOptionValue('1.2.24')).toBe('1.2.24');
   });
 
   it('reads as those do between which nothing has changed', () => {

@@ -38,7 +38,7 @@ describe('a mistake of which it is certain what was meant', () => {
 it('every function that corrects a text has a row above', async () => {
   const atWork = await functionsAtWork();
   // It has returned its correction when the message is made.
-  const caller = (name: string) => (name === 'whatWasMeant' ? 'unknownKeyword' : name);
+  const caller = (name: string) => (name === 'suggestKeywordCorrection' ? 'reportUnknownKeyword' : name);
   expect(functionsWithSuggestions().filter((name) => !atWork.has(caller(name)))).toEqual([]);
 });
 

@@ -8,14 +8,14 @@ import {
   childrenNamed,
   entriesOf,
 } from '../words/bound-directive.ts';
-import { addressKey, type Family, type IpAddress, parseBareAddress } from '../words/ip-address.ts';
+import { addressKey, type Family, type IpAddress, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
 import {
+  effectiveValueOf,
   type Reading,
   type ReadingLog,
-  readLenientWhole,
-  readStrictWhole,
+  readLenientInteger,
+  readStrictInteger,
   type Setting,
-  usedValue,
 } from '../words/reading-log.ts';
 import { readVirtualAddress, type VirtualAddress } from './virtual-address.ts';
 
@@ -35,26 +35,26 @@ export function readAddressing(
     entriesOf(block, keyword).flatMap((entry) => readVirtualAddress(entry, { log }) ?? []);
   const [addresses, excluded] = [read('virtual_ipaddress'), read('virtual_ipaddress_excluded')];
   const families = new Map(addresses.map(({ from, address }) => [from, address.family]));
-  const decides = block.children.find((line) => familyAt(line, families) !== undefined);
-  const family = (decides && familyAt(decides, families)) ?? 'ipv4';
-  reportUnwatchedLink(block, [...addresses, ...excluded], log);
+  const decides = block.children.find((line) => findImpliedAddressFamily(line, families) !== undefined);
+  const family = (decides && findImpliedAddressFamily(decides, families)) ?? 'ipv4';
+  reportUnmonitoredInterfaces(block, [...addresses, ...excluded], log);
   const own = readVersion(block, decides, family, log);
   const isRaised = family === 'ipv6' && (!own || (strict && own.value === 2));
   const version: Setting<2 | 3> = isRaised ? { ...own, value: 3 } : (own ?? globals.vrrpVersion);
   return {
     family,
     version,
-    sourceAddress: readSource(block, family, log),
+    sourceAddress: readSourceAddress(block, family, log),
     unicastPeers: readPeers(block, family, log),
-    addresses: heldAddresses(
-      [...addresses.filter((address) => keepFamily(address, family, log)), ...excluded],
+    addresses: selectUsedAddresses(
+      [...addresses.filter((address) => checkAddressFamily(address, family, log)), ...excluded],
       log,
     ),
   };
 }
 
 /** Reports each VIP interface that releases before 2.0 do not monitor. Later releases go to FAULT when it is down. */
-function reportUnwatchedLink(
+function reportUnmonitoredInterfaces(
   block: BoundDirective,
   addresses: readonly VirtualAddress[],
   log: ReadingLog,
@@ -65,7 +65,7 @@ function reportUnwatchedLink(
   for (const { device, from } of addresses) {
     if (device === undefined || watched.has(device)) continue;
     watched.add(device);
-    log.say(from, keepalivedFindings.linkNotWatched, {
+    log.reportLine(from, keepalivedFindings.linkNotWatched, {
       summary: `the VIPs stay on a node where ${device} has no link`,
       detail: `Up to 1.4 Keepalived does not monitor the interface of an address. Since 2.0, all VIPs of ${argumentOf(block)} move away from such a node.`,
       help: `add ${device} to track_interface if a lost link should cause a failover`,
@@ -74,22 +74,26 @@ function reportUnwatchedLink(
 }
 
 /** Returns the address family that a line of an instance implies, if any. */
-function familyAt(line: BoundDirective, addresses: ReadonlyMap<BoundDirective, Family>): Family | undefined {
+function findImpliedAddressFamily(
+  line: BoundDirective,
+  addresses: ReadonlyMap<BoundDirective, Family>,
+): Family | undefined {
   if (line.kind !== 'keyword' || line.verdict) return undefined;
   const entries = line.children.filter((child) => child.kind === 'entry' && !child.verdict);
-  const ofTexts = (texts: readonly string[]) => texts.map((text) => parseBareAddress(text)?.family);
-  const first = (families: readonly (Family | undefined)[]) => families.find((family) => family);
+  const parseFamilies = (texts: readonly string[]) =>
+    texts.map((text) => parseAddressIgnoringSuffix(text)?.family);
+  const findFirstFamily = (families: readonly (Family | undefined)[]) => families.find((family) => family);
   switch (line.directive.words[0].value) {
     case 'virtual_ipaddress':
-      return first(entries.map((entry) => addresses.get(entry)));
+      return findFirstFamily(entries.map((entry) => addresses.get(entry)));
     case 'unicast_peer':
-      return first(ofTexts(entries.map(({ directive }) => directive.words[0].value)));
+      return findFirstFamily(parseFamilies(entries.map(({ directive }) => directive.words[0].value)));
     case 'unicast_src_ip':
     case 'mcast_src_ip':
     case 'mcast_dst_ip':
-      return parseBareAddress(argumentOf(line))?.family;
+      return parseAddressIgnoringSuffix(argumentOf(line))?.family;
     case 'use_ipvlan':
-      return first(ofTexts(argumentsOf(line)));
+      return findFirstFamily(parseFamilies(argumentsOf(line)));
     case 'native_ipv6':
       return 'ipv6';
     default:
@@ -112,16 +116,16 @@ function readVersion(
   for (const line of childrenNamed(block, 'version', 'native_ipv6')) {
     const isDecided = decides !== undefined && block.children.indexOf(decides) < block.children.indexOf(line);
     if (line.directive.words[0].value === 'native_ipv6') {
-      if (isDecided && family === 'ipv4') log.ignore(line, 'The instance is IPv4 already.');
+      if (isDecided && family === 'ipv4') log.markIgnored(line, 'The instance is IPv4 already.');
       else own = { value: 3, from: line };
       continue;
     }
-    const given = usedValue(readLenientWhole(line));
+    const given = effectiveValueOf(readLenientInteger(line));
     const earlier = own?.value ?? (given === 2 && isDecided && family === 'ipv6' ? 3 : undefined);
     if (given === undefined || (earlier !== undefined && earlier !== given)) {
       const reason = given === undefined ? 'neither 2 nor 3' : `the instance has version ${earlier} already`;
-      log.refuse(line, reason, undefined, { help: 'delete the line' });
-    } else if (own) log.ignore(line, 'The version is already set.');
+      log.reportInvalidValue(line, reason, undefined, { help: 'delete the line' });
+    } else if (own) log.markIgnored(line, 'The version is already set.');
     else own = { value: given === 2 ? 2 : 3, from: line };
   }
   return own;
@@ -131,27 +135,31 @@ function readVersion(
  * Reads the source address of the adverts from the last unicast_src_ip or mcast_src_ip. An invalid address clears the
  * setting. Without these keywords, the address after use_ipvlan is the source.
  */
-function readSource(block: BoundDirective, family: Family, log: ReadingLog): Setting<IpAddress | undefined> {
+function readSourceAddress(
+  block: BoundDirective,
+  family: Family,
+  log: ReadingLog,
+): Setting<IpAddress | undefined> {
   const ofIpvlan = childrenNamed(block, 'use_ipvlan')
-    .flatMap((line) => argumentsOf(line).flatMap((word) => parseBareAddress(word) ?? []))
+    .flatMap((line) => argumentsOf(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
     .find((address) => address.family === family);
   const read = (line: BoundDirective): Reading<IpAddress | undefined> => {
-    const value = parseBareAddress(argumentOf(line));
+    const value = parseAddressIgnoringSuffix(argumentOf(line));
     if (value?.family === family) return { value };
     return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
   };
-  return log.last(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, read);
+  return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, read);
 }
 
 function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
   const held = new Set<string>();
   return entriesOf(block, 'unicast_peer').flatMap((from) => {
     const text = from.directive.words[0].value;
-    const address = parseBareAddress(text);
+    const address = parseAddressIgnoringSuffix(text);
     if (address?.family !== family) {
       const reason = address ? otherFamily : 'not an address';
-      log.say(from, keepalivedFindings.entryDropped, {
-        fate: `Keepalived skips ${text}: it is ${reason}.`,
+      log.reportLine(from, keepalivedFindings.entryDropped, {
+        ignoredBecause: `Keepalived skips ${text}: it is ${reason}.`,
         summary: `unicast_peer ${text} is ${reason}`,
         detail: 'Keepalived logs the entry and skips it.',
         help: 'give the address of the peer, without a prefix length',
@@ -162,7 +170,7 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
     const key = addressKey(address);
     // Since 2.3.3, Keepalived drops a peer that is already listed (tested with 2.3.3).
     if (held.has(key) && isAtLeast(log.release, '2.3.3')) {
-      log.ignore(from, `The peer ${address.text} is listed already.`);
+      log.markIgnored(from, `The peer ${address.text} is listed already.`);
       return [];
     }
     held.add(key);
@@ -170,10 +178,10 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
   });
 }
 
-function keepFamily({ address, from }: VirtualAddress, family: Family, log: ReadingLog): boolean {
+function checkAddressFamily({ address, from }: VirtualAddress, family: Family, log: ReadingLog): boolean {
   if (address.family === family) return true;
-  log.say(from, keepalivedFindings.wrongFamily, {
-    fate: `The instance is ${family}; Keepalived drops an address of the other family.`,
+  log.reportLine(from, keepalivedFindings.wrongFamily, {
+    ignoredBecause: `The instance is ${family}; Keepalived drops an address of the other family.`,
     summary: `${address.text} is dropped: the instance is ${family === 'ipv4' ? 'IPv4' : 'IPv6'}`,
     detail:
       'The first address of an instance decides its address family. In virtual_ipaddress, Keepalived logs and ignores an address of the other family.',
@@ -183,19 +191,22 @@ function keepFamily({ address, from }: VirtualAddress, family: Family, log: Read
 }
 
 /** The maximum number of addresses in virtual_ipaddress for releases up to 1.2.19, as defined in their source code. */
-const mostAddresses = 20;
+const maxAddressesInOldReleases = 20;
 
 /** Returns the VIPs that the release really uses: first those of virtual_ipaddress, then the excluded ones. */
-function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
-  const held = withoutRepeats(addresses, log);
+function selectUsedAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
+  const held = removeDuplicateAddresses(addresses, log);
   const announced = held.filter(({ excluded }) => !excluded);
-  const surplus = isAtLeast(log.release, '1.2.20') ? [] : announced.splice(mostAddresses);
+  const surplus = isAtLeast(log.release, '1.2.20') ? [] : announced.splice(maxAddressesInOldReleases);
   for (const { from } of surplus)
-    log.ignore(from, `Up to 1.2.19 Keepalived uses the first ${mostAddresses} addresses of an instance.`);
+    log.markIgnored(
+      from,
+      `Up to 1.2.19 Keepalived uses the first ${maxAddressesInOldReleases} addresses of an instance.`,
+    );
   const [first] = surplus;
   if (first) {
-    log.say(first.from, keepalivedFindings.addressLimit, {
-      summary: `an instance can have at most ${mostAddresses} addresses: ${first.address.text} and all later ones are dropped`,
+    log.reportLine(first.from, keepalivedFindings.addressLimit, {
+      summary: `an instance can have at most ${maxAddressesInOldReleases} addresses: ${first.address.text} and all later ones are dropped`,
       detail: 'Up to 1.2.19 an advert has no room for more, and Keepalived drops the rest.',
       help: 'put the others into virtual_ipaddress_excluded, or into an instance of their own',
     });
@@ -208,7 +219,10 @@ function heldAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): V
  * interface is not a duplicate if one of the two entries is in virtual_ipaddress_excluded (see vip_is_duplicate in
  * 2.3.3 to 2.4.3).
  */
-function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): readonly VirtualAddress[] {
+function removeDuplicateAddresses(
+  addresses: readonly VirtualAddress[],
+  log: ReadingLog,
+): readonly VirtualAddress[] {
   if (!isAtLeast(log.release, '2.3.3')) return addresses;
   const held = new Map<string, VirtualAddress[]>();
   return addresses.filter((candidate) => {
@@ -217,8 +231,8 @@ function withoutRepeats(addresses: readonly VirtualAddress[], log: ReadingLog): 
     const same = held.get(key) ?? [];
     const earlier = same.find((other) => other.device === device || !(other.excluded || excluded));
     if (!earlier) return held.set(key, [...same, candidate]);
-    log.say(from, keepalivedFindings.repeatedAddress, {
-      fate: `The instance has ${address.text} already; Keepalived drops the entry.`,
+    log.reportLine(from, keepalivedFindings.repeatedAddress, {
+      ignoredBecause: `The instance has ${address.text} already; Keepalived drops the entry.`,
       summary: `${address.text} is dropped: the instance has it already`,
       detail: 'From 2.3.3 on Keepalived logs the entry and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.from.directive.span }],
@@ -236,10 +250,10 @@ function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);
   for (let index = 0; index < words.length; index += 2) {
     const [name, number] = [words[index]?.value, words[index + 1]?.value];
-    const value = number === undefined ? undefined : readStrictWhole(number, 0, 255);
+    const value = number === undefined ? undefined : readStrictInteger(number, 0, 255);
     const isKnown = name === 'min_ttl' || name === 'max_ttl';
     if (value !== undefined && isKnown) continue;
-    log.say(entry, keepalivedFindings.optionDropped, {
+    log.reportLine(entry, keepalivedFindings.optionDropped, {
       summary: `'${name} ${number ?? ''}' of a peer is not used`,
       detail: 'Keepalived accepts min_ttl and max_ttl with a number from 0 to 255. It still uses the peer.',
       help: 'correct the option, or remove it',

@@ -6,15 +6,15 @@ import {
   childrenNamed,
 } from '../words/bound-directive.ts';
 import {
+  effectiveValueOf,
   type Reading,
   type ReadingLog,
   readBoolean,
-  readLeadingWhole,
-  readLenientWhole,
+  readLeadingInteger,
+  readLenientInteger,
   type Setting,
-  usedValue,
 } from '../words/reading-log.ts';
-import { strictly } from './strict-mode.ts';
+import { applyStrictMode } from './strict-mode.ts';
 
 /**
  * The settings for the gratuitous ARPs and unsolicited neighbour advertisements with which a master announces its VIPs.
@@ -35,38 +35,42 @@ export interface Announcement {
 }
 
 /** For each setting: its keyword, Keepalived's default, the default with vrrp_min_garp, and the parser of its line. */
-const basic = {
-  delaySeconds: ['master_delay', 5, 0, readLenientWhole],
-  repeat: ['master_repeat', 5, 1, readRepeat],
+const basicGarpSettings = {
+  delaySeconds: ['master_delay', 5, 0, readLenientInteger],
+  repeat: ['master_repeat', 5, 1, readRepeatCount],
   // An invalid garp_master_refresh turns the periodic announcements off.
-  refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientWhole(line, 0)],
-  refreshRepeat: ['master_refresh_repeat', 1, 0, readRepeat],
+  refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientInteger(line, 0)],
+  refreshRepeat: ['master_refresh_repeat', 1, 0, readRepeatCount],
 } as const;
 
 /**
  * Reads the garp_* lines of an instance. Without `inherited`, it reads the vrrp_garp_* lines of global_defs instead. In
  * strict mode, Keepalived sends no announcements after an advert with a lower priority.
  */
-export function readAnnouncement(
+export function readGarpSettings(
   block: BlockContent,
   log: ReadingLog,
   inherited?: Announcement,
   strict = false,
 ): Announcement {
   const prefix = inherited ? 'garp' : 'vrrp_garp';
-  const minimum = inherited ? undefined : readMinimum(block, log);
-  const read = (field: keyof typeof basic): Setting<number> => {
-    const [keyword, standard, least, reader] = basic[field];
+  const minimum = inherited ? undefined : findMinGarpLine(block, log);
+  const read = (field: keyof typeof basicGarpSettings): Setting<number> => {
+    const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
-    const given = log.last<number>(block, `${prefix}_${keyword}`, fallback, reader);
+    const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
     // vrrp_min_garp changes only the settings that still have their default at its line. Later lines override it.
     const isLater =
       given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
     return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;
   };
-  const lowerPriority = (keyword: string, fallback: Setting<number>) => {
+  const readLowerPrioritySetting = (keyword: string, fallback: Setting<number>) => {
     const standard = strict ? 0 : fallback.value;
-    return strictly(log.last(block, `${prefix}_${keyword}`, standard, readLenientWhole), 0, { strict, log });
+    return applyStrictMode(
+      log.readLastSetting(block, `${prefix}_${keyword}`, standard, readLenientInteger),
+      0,
+      { strict, log },
+    );
   };
   const [delaySeconds, repeat] = [read('delaySeconds'), read('repeat')];
   const { lowerPriorityDelaySeconds = delaySeconds, lowerPriorityRepeat = repeat } = inherited ?? {};
@@ -75,28 +79,28 @@ export function readAnnouncement(
     repeat,
     refreshSeconds: read('refreshSeconds'),
     refreshRepeat: read('refreshRepeat'),
-    lowerPriorityDelaySeconds: lowerPriority('lower_prio_delay', lowerPriorityDelaySeconds),
-    lowerPriorityRepeat: lowerPriority('lower_prio_repeat', lowerPriorityRepeat),
-    extraInterfaces: readExtraInterfaces(block, log, inherited?.extraInterfaces),
+    lowerPriorityDelaySeconds: readLowerPrioritySetting('lower_prio_delay', lowerPriorityDelaySeconds),
+    lowerPriorityRepeat: readLowerPrioritySetting('lower_prio_repeat', lowerPriorityRepeat),
+    extraInterfaces: readExtraInterfaceGarp(block, log, inherited?.extraInterfaces),
   };
 }
 
 /** Reads a repeat count. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0. */
-function readRepeat(line: BoundDirective): Reading<number> {
-  const reading = readLeadingWhole(argumentOf(line), 0, 4_294_967_295);
-  return usedValue(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
+function readRepeatCount(line: BoundDirective): Reading<number> {
+  const reading = readLeadingInteger(argumentOf(line), 0, 4_294_967_295);
+  return effectiveValueOf(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;
 }
 
 /** Returns the first vrrp_min_garp line that turns the option on. */
-function readMinimum(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
+function findMinGarpLine(globals: BlockContent, log: ReadingLog): BoundDirective | undefined {
   const lines = childrenNamed(globals, 'vrrp_min_garp');
-  const first = lines.find((line) => usedValue(readBoolean(line)));
-  if (!first) log.last(globals, 'vrrp_min_garp', false, readBoolean);
+  const first = lines.find((line) => effectiveValueOf(readBoolean(line)));
+  if (!first) log.readLastSetting(globals, 'vrrp_min_garp', false, readBoolean);
   return first;
 }
 
 /** Reads garp_extra_if, whose arguments are `all` and a number in any order. A later line cannot unset `all`. */
-function readExtraInterfaces(
+function readExtraInterfaceGarp(
   block: BlockContent,
   log: ReadingLog,
   inherited?: Announcement['extraInterfaces'],
@@ -111,14 +115,14 @@ function readExtraInterfaces(
     for (const word of argumentsOf(line)) {
       if (word === 'all') all = true;
       else {
-        reading = readLeadingWhole(word, inherited ? 0 : 1, 86_400);
-        if (usedValue(reading) === undefined) break;
+        reading = readLeadingInteger(word, inherited ? 0 : 1, 86_400);
+        if (effectiveValueOf(reading) === undefined) break;
       }
     }
-    const seconds = usedValue(reading);
+    const seconds = effectiveValueOf(reading);
     if (seconds !== undefined) setting = { value: seconds, from: line };
     else if ('problem' in reading)
-      log.refuse(line, reading.problem, undefined, {
+      log.reportInvalidValue(line, reading.problem, undefined, {
         summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${reading.problem}`,
         at: line.directive.span,
         help: 'give a number of seconds up to 86400',

@@ -9,11 +9,16 @@ import {
   type BoundDirective,
   childrenNamed,
   entriesOf,
-  sourceText,
+  sourceTextOf,
   walkBound,
 } from '../words/bound-directive.ts';
-import { dropEntry, dropOption } from '../words/entry-words.ts';
-import { type ReadingLog, readSecondsMs, readSecondsWordMs, usedValue } from '../words/reading-log.ts';
+import { reportDroppedEntry, reportIgnoredOption } from '../words/entry-words.ts';
+import {
+  effectiveValueOf,
+  parseSecondsAsMs,
+  type ReadingLog,
+  readSecondsAsMs,
+} from '../words/reading-log.ts';
 import type { VirtualAddress } from './virtual-address.ts';
 import type { VrrpInstance } from './vrrp-instance.ts';
 
@@ -27,18 +32,22 @@ export function checkInterfaceSettings(
   const reason =
     'an instance on this interface would fail over before the delay ends, so Keepalived shortens it';
   for (const [name, { longestMs, from }] of readLinkDelays(root, log))
-    if (instances.some((instance) => instance.interface.value === name && isTooLong(longestMs, instance)))
-      dropOption(log, from, 'a delay', reason);
+    if (
+      instances.some(
+        (instance) => instance.interface.value === name && isLinkDelayTooLong(longestMs, instance),
+      )
+    )
+      reportIgnoredOption(log, from, 'a delay', reason);
   checkGarpGroups(childrenNamed(root, 'garp_group'), log);
   for (const entry of entriesOf(root, 'linkbeat_interfaces')) checkLinkbeat(entry, log);
-  log.flag(root, 'linkbeat_use_polling');
+  log.findFlagLine(root, 'linkbeat_use_polling');
 }
 
 /**
  * True if a link delay is at least as long as the instance may miss adverts without a failover. Keepalived shortens
  * such a delay. It uses no delay at all if one missed advert causes a failover.
  */
-function isTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
+function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
 }
 
@@ -47,13 +56,13 @@ function readLinkDelays(root: BlockContent, log: ReadingLog) {
   const delays = new Map<string, { readonly longestMs: number; readonly from: BoundDirective }>();
   for (const from of entriesOf(root, 'interface_up_down_delays')) {
     const [name, down, up, surplus] = from.directive.words;
-    const time = (text = '0') => usedValue(readSecondsWordMs(text, 0, 255_000));
-    const [downMs, upMs] = [time(down?.value), time(up?.value)];
-    if (!down) dropEntry(log, from, 'entry', 'no time is given');
+    const parseDelayMs = (text = '0') => effectiveValueOf(parseSecondsAsMs(text, 0, 255_000));
+    const [downMs, upMs] = [parseDelayMs(down?.value), parseDelayMs(up?.value)];
+    if (!down) reportDroppedEntry(log, from, 'entry', 'no time is given');
     else if (downMs === undefined || upMs === undefined)
-      dropEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
+      reportDroppedEntry(log, from, 'entry', 'a time is not from 0 to 255 seconds');
     else {
-      if (surplus) dropOption(log, from, surplus.value, 'an entry has at most two delays');
+      if (surplus) reportIgnoredOption(log, from, surplus.value, 'an entry has at most two delays');
       delays.set(name.value, { longestMs: Math.max(downMs, upMs), from });
     }
   }
@@ -65,13 +74,14 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
   const taken = new Set<string>();
   for (const block of blocks) {
     const times = ['garp_interval', 'gna_interval'].map(
-      (keyword) => log.last<number | undefined>(block, keyword, undefined, readSecondsMs).value,
+      (keyword) => log.readLastSetting<number | undefined>(block, keyword, undefined, readSecondsAsMs).value,
     );
     if (times.every((time) => time === undefined)) {
-      log.say(block, keepalivedFindings.definitionRemoved, {
-        fate: 'Keepalived removes a garp_group without an interval.',
+      log.reportLine(block, keepalivedFindings.definitionRemoved, {
+        ignoredBecause: 'Keepalived removes a garp_group without an interval.',
         summary: 'a garp_group without garp_interval and gna_interval is removed',
-        detail: 'Keepalived logs a message and sends gratuitous ARPs on these interfaces without a rate limit.',
+        detail:
+          'Keepalived logs a message and sends gratuitous ARPs on these interfaces without a rate limit.',
         help: 'give it garp_interval, or delete it',
       });
       continue;
@@ -82,7 +92,7 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
     const interfaces = names.filter((name) => !taken.has(name));
     for (const name of interfaces) taken.add(name);
     if (interfaces.length < names.length)
-      dropOption(log, block, 'an interface of this garp_group', 'another garp_group has it');
+      reportIgnoredOption(log, block, 'an interface of this garp_group', 'another garp_group has it');
   }
 }
 
@@ -90,15 +100,15 @@ function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): vo
 function checkLinkbeat(from: BoundDirective, log: ReadingLog): void {
   const [, word, surplus] = from.directive.words;
   const odd = word && !['MII', 'ETHTOOL', 'IOCTL'].includes(word.value) ? word : surplus;
-  if (odd) dropOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
+  if (odd) reportIgnoredOption(log, from, odd.value, 'neither MII, ETHTOOL nor IOCTL');
 }
 
 /** Reports interface names that look correct but are not: `eth0@if5` as `ip` prints it, or a non-Latin letter. */
-export function copiedInterfaces(directives: readonly BoundDirective[]): Diagnostic[] {
+export function findMiscopiedInterfaceNames(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkBound(directives)]
     .filter(({ verdict }) => !verdict)
-    .flatMap(interfaceWords)
-    .flatMap(copied);
+    .flatMap(findInterfaceNameWords)
+    .flatMap(reportMiscopiedInterfaceName);
 }
 
 const keywords = new Set([
@@ -111,7 +121,7 @@ const keywords = new Set([
 const options = new Set(['dev', 'oif', 'iif']);
 
 /** Returns the words of a line that name an interface. */
-function interfaceWords({ kind, spec, directive }: BoundDirective): Word[] {
+function findInterfaceNameWords({ kind, spec, directive }: BoundDirective): Word[] {
   const { words } = directive;
   const [head, first] = words;
   if (kind === 'keyword') return first && keywords.has(head.value) ? [first] : [];
@@ -119,10 +129,10 @@ function interfaceWords({ kind, spec, directive }: BoundDirective): Word[] {
   return words.filter((_, index) => options.has(words[index - 1]?.value ?? ''));
 }
 
-function copied(word: Word): Diagnostic | [] {
+function reportMiscopiedInterfaceName(word: Word): Diagnostic | [] {
   const { value, span: at } = word;
   const [, name] = /^([^@]+)@[^@]+$/.exec(value) ?? [];
-  const latin = name === undefined ? inLatin(value) : undefined;
+  const latin = name === undefined ? replaceLookalikeLetters(value) : undefined;
   const meant = name ?? latin?.text;
   if (meant === undefined) return [];
   return report(latin ? mistakeFindings.hiddenCharacter : mistakeFindings.foreignPunctuation, {
@@ -132,7 +142,7 @@ function copied(word: Word): Diagnostic | [] {
       : 'Keepalived finds no interface of this name. The part after @ is the parent interface, which `ip` adds to its output.',
     at,
     help: `write ${meant}`,
-    suggestion: { at, text: sourceText(word) && meant },
+    suggestion: { at, text: sourceTextOf(word) && meant },
   });
 }
 
@@ -148,7 +158,9 @@ const lookalikes = new Map(
  * Replaces the lookalike letters in a name with Latin ones. Returns undefined if the name seems intentional, because it
  * has no Latin letters or has other non-ASCII characters.
  */
-function inLatin(word: string): { readonly text: string; readonly letter: string } | undefined {
+function replaceLookalikeLetters(
+  word: string,
+): { readonly text: string; readonly letter: string } | undefined {
   const letter = [...word].find((sign) => lookalikes.has(sign));
   const text = [...word].map((sign) => lookalikes.get(sign) ?? sign).join('');
   if (letter === undefined || !/^[ -~]+$/.test(text) || !/[a-z]/i.test(word)) return undefined;
@@ -181,7 +193,8 @@ export function virtualInterfacesOf({
     const { virtualInterface, interface: own, virtualRouterId } = instance;
     if (!virtualInterface || own.value === undefined) continue;
     const { kind } = virtualInterface;
-    const name = virtualInterface.name ?? freeName(globals.vmacPrefix.value, instance, taken);
+    const name =
+      virtualInterface.name ?? chooseUnusedInterfaceName(globals.vmacPrefix.value, instance, taken);
     taken.add(name);
     const octets = virtualInterface.mac ?? [0, 0, 0x5e, 0, instance.family === 'ipv4' ? 1 : 2];
     const mac = macText(octets, virtualRouterId.value);
@@ -198,7 +211,11 @@ export function macText(octets: readonly number[], virtualRouterId: number): str
     .join(':');
 }
 
-function freeName(prefix: string, instance: VrrpInstance, taken: ReadonlySet<string>): string {
+function chooseUnusedInterfaceName(
+  prefix: string,
+  instance: VrrpInstance,
+  taken: ReadonlySet<string>,
+): string {
   const id = instance.virtualRouterId.value;
   const first = instance.family === 'ipv6' ? ['', '6'] : [''];
   const free = first.map((mark) => `${prefix}${mark}.${id}`).find((name) => !taken.has(name));
@@ -225,7 +242,7 @@ export function dependedLinks(instance: VrrpInstance) {
   return [
     ...addresses.map((address) => ({
       tracked: !address.noTrack,
-      names: [linkTrackedFor(address, instance)],
+      names: [findLinkTrackedForAddress(address, instance)],
       from: address.from,
     })),
     ...virtualRoutes.map(({ device, tracked, from }) => ({ tracked, names: [device], from })),
@@ -240,7 +257,7 @@ export function dependedLinks(instance: VrrpInstance) {
 }
 
 /** Returns the interface that Keepalived tracks because of a VIP, in addition to the instance's own interface. */
-function linkTrackedFor({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
+function findLinkTrackedForAddress({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
   const own = instance.interface.value;
   if (instance.addressesTrackOwnInterface) return device ?? own;
@@ -248,15 +265,15 @@ function linkTrackedFor({ device }: VirtualAddress, instance: VrrpInstance): str
 }
 
 /** Reports a dont_track_primary that has no effect, because an address, a route or a rule tracks the same interface. */
-export function checkUntrackedInterface(instance: VrrpInstance, log: ReadingLog): void {
+export function checkDontTrackPrimary(instance: VrrpInstance, log: ReadingLog): void {
   const { from: line } = instance.tracksOwnInterface;
   const cause = line && dependedLinks(instance).find(({ name }) => name === instance.interface.value);
   if (!line || !cause) return;
   const reason = /^virtual_ipaddress/.test(cause.from.keywords.at(-1) ?? '')
     ? `from 2.0.0 to 2.0.19 Keepalived tracks ${cause.name} for each address on it`
     : `Keepalived tracks ${cause.name} for a route or rule that names it`;
-  log.say(line, mistakeFindings.withoutEffect, {
-    fate: `It has no effect: ${reason}.`,
+  log.reportLine(line, mistakeFindings.withoutEffect, {
+    ignoredBecause: `It has no effect: ${reason}.`,
     summary: `dont_track_primary has no effect: ${reason}`,
     detail: `The VIPs leave a node on which ${cause.name} has no link. The translation does the same.`,
     notes: [{ text: `this entry tracks ${cause.name}`, at: cause.from.directive.span }],

@@ -1,11 +1,16 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
-import { isNoProgram, readScriptCall, reportUnquoted, type ScriptUser } from '../tracking/vrrp-script.ts';
+import {
+  isShellOnlyCommand,
+  readScriptCall,
+  reportUnquotedCommand,
+  type ScriptUser,
+} from '../tracking/vrrp-script.ts';
 import { type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
 
 const events = ['master', 'backup', 'fault', 'stop', 'deleted', 'any', 'master_rx_lower_pri'] as const;
 
-const unsplit = 'Keepalived cannot split the command into words, and ignores the script.';
+const invalidCommandReason = 'Keepalived cannot split the command into words, and ignores the script.';
 
 /** A notify script of an instance or sync group, with the event that triggers it. */
 export type NotifyScript = ReturnType<typeof readNotifyScripts>[number];
@@ -16,17 +21,18 @@ export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser |
     const keyword = event === 'any' ? 'notify' : `notify_${event}`;
     const [first, ...repeats] = childrenNamed(block, keyword);
     if (!first) return [];
-    for (const repeat of repeats) log.repeated(repeat, first, keyword);
+    for (const repeat of repeats) log.reportRepeatedLine(repeat, first, keyword);
     const script = readNotifyLine(first, inherited, log);
-    const isDisabled = isNoProgram(script?.argv[0] ?? '', log.release);
-    if (isDisabled) log.ignore(first, 'Keepalived finds no program of this name, and disables the script.');
-    else if (!script && keyword !== 'notify_deleted') log.ignore(first, unsplit);
+    const isDisabled = isShellOnlyCommand(script?.argv[0] ?? '', log.release);
+    if (isDisabled)
+      log.markIgnored(first, 'Keepalived finds no program of this name, and disables the script.');
+    else if (!script && keyword !== 'notify_deleted') log.markIgnored(first, invalidCommandReason);
     return script && !isDisabled ? [{ event, ...script }] : [];
   });
 }
 
 /** Reads the first line with this keyword that has a valid command. Later lines are reported as repeated. */
-export function readFirstNotify(
+export function readFirstNotifyScript(
   block: BoundDirective,
   keyword: string,
   inherited: ScriptUser | undefined,
@@ -34,10 +40,10 @@ export function readFirstNotify(
 ) {
   let script: ReturnType<typeof readNotifyLine>;
   for (const line of childrenNamed(block, keyword)) {
-    if (script) log.repeated(line, script.from, keyword);
+    if (script) log.reportRepeatedLine(line, script.from, keyword);
     else {
       script = readNotifyLine(line, inherited, log);
-      if (!script) log.ignore(line, unsplit);
+      if (!script) log.markIgnored(line, invalidCommandReason);
     }
   }
   return script;
@@ -66,7 +72,7 @@ function readNotifyLine(
     const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;
     const detail =
       'The word after the command is the user that runs it. If there is no such user, Keepalived drops the script.';
-    reportUnquoted(line, { argv, rest }, { summary, detail }, log);
+    reportUnquotedCommand(line, { argv, rest }, { summary, detail }, log);
   }
   return { argv, user: group === undefined ? { user } : { user, group }, from: line };
 }

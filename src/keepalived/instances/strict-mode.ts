@@ -1,17 +1,17 @@
-import { takeBack } from '../words/entry-words.ts';
+import { reportSettingWithoutEffect } from '../words/entry-words.ts';
 import type { ReadingLog, Setting } from '../words/reading-log.ts';
 
 /**
  * Returns `value` in strict mode, and the configured setting otherwise. It warns only if Keepalived logs the override.
  */
-export function strictly<T>(
+export function applyStrictMode<T>(
   given: Setting<T>,
   value: T,
   { strict, log }: { readonly strict: boolean; readonly log: ReadingLog },
   isSaid = false,
 ): Setting<T> {
   if (!strict || given.value === value) return given;
-  if (given.from && isSaid) takeBack(given.from, 'strict mode overrides it', log);
-  else if (given.from) log.ignore(given.from, `In strict mode Keepalived uses ${value}.`);
+  if (given.from && isSaid) reportSettingWithoutEffect(given.from, 'strict mode overrides it', log);
+  else if (given.from) log.markIgnored(given.from, `In strict mode Keepalived uses ${value}.`);
   return { value };
 }

@@ -7,13 +7,13 @@ import type { Definitions } from '../tracking/tracked-objects.ts';
 import { argumentOf, type BoundDirective, entriesOf } from '../words/bound-directive.ts';
 import { type ReadingLog, readBoolean } from '../words/reading-log.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { ownerPriority, readPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
+import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
  * True if the release has a bug that empties this whole track list when it should drop only the weighted entries (see
  * vrrp_complete_instance). The bug does not affect tracked interfaces and processes.
  */
-function loses(list: keyof TrackLists, release: Release): boolean {
+function hasTrackListBug(list: keyof TrackLists, release: Release): boolean {
   return isAtLeast(release, '2.1.0') && !isAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2');
 }
 
@@ -23,11 +23,11 @@ function loses(list: keyof TrackLists, release: Release): boolean {
  */
 function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, log: ReadingLog): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
-    if (!loses(list, log.release)) continue;
+    if (!hasTrackListBug(list, log.release)) continue;
     const counted = new Set(group?.[list].map(({ name }) => name));
     for (const { name, weight, from } of instance[list]) {
       if (weight !== 0 || counted.has(name)) continue;
-      log.say(from, keepalivedFindings.notRunToday, {
+      log.reportLine(from, keepalivedFindings.notRunToday, {
         summary: `keepalived ${log.release} does not track ${name} in vrrp_instance ${instance.name}`,
         detail: `This release loses the checks of ${group ? 'the members of a sync group' : 'an instance with priority 255'}, without logging it. The VIPs stay on the node even if ${name} fails.`,
         after: 'After the migration, the check takes effect.',
@@ -47,38 +47,38 @@ export function readSyncGroup(
   log: ReadingLog,
 ) {
   const memberLines = entriesOf(block, 'group');
-  const own = log.isOn(block, 'sync_group_tracking_weight');
+  const own = log.readFlagSetting(block, 'sync_group_tracking_weight');
   return {
     name: argumentOf(block),
     directive: block,
     members: [...new Set(memberLines.flatMap((line) => line.directive.words.map((word) => word.value)))],
     memberLines,
     /** True if the weights in the members' own track entries apply. */
-    countsMemberWeights: own.value ? own : log.isOn(block, 'global_tracking'),
-    smtpAlert: log.last(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
+    countsMemberWeights: own.value ? own : log.readFlagSetting(block, 'global_tracking'),
+    smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
     /** The default of notify_priority_changes for the members of the group. */
-    notifiesPriorityChanges: readPriorityChanges(block, log),
+    notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
     ...readTrackLists(block, definitions, () => ({ weight: 0, reverse: false }), log),
     notifyScripts: readNotifyScripts(block, globals.scriptUser?.value, log),
   };
 }
 
 /** Maps each instance name to its sync group. An instance belongs to the first group that lists it. */
-function groupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
+function indexGroupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, SyncGroup> {
   const pairs = groups.flatMap((group) => group.members.map((name): [string, SyncGroup] => [name, group]));
   return new Map(pairs.reverse());
 }
 
 /** Applies the sync group rules that depend on the instances. They remove some groups, and some weights in others. */
-export function settleSyncGroups(
+export function finaliseSyncGroups(
   groups: readonly SyncGroup[],
   instances: readonly VrrpInstance[],
   log: ReadingLog,
 ): SyncGroup[] {
   const names = new Set(instances.map(({ name }) => name));
   for (const group of groups) reportUnknownMembers(group, names, log);
-  const kept = groups.filter((group) => staysWith(group, names, log));
-  const groupOf = groupsByMember(kept);
+  const kept = groups.filter((group) => isSyncGroupKept(group, names, log));
+  const groupOf = indexGroupsByMember(kept);
   const owners = new Set(
     instances.filter(({ priority }) => priority.value === ownerPriority).map(({ name }) => name),
   );
@@ -86,9 +86,9 @@ export function settleSyncGroups(
     const owner = group.members.find((name) => owners.has(name) && groupOf.get(name) === group);
     if (owner === undefined) return group;
     // Weights cannot change the priority 255 of an address owner, so the group's track entries get weight 0.
-    const harden = (entry: TrackEntry): TrackEntry => {
+    const resetWeightToZero = (entry: TrackEntry): TrackEntry => {
       if (entry.weight === 0) return entry;
-      log.say(entry.from, keepalivedFindings.valueNotUsed, {
+      log.reportLine(entry.from, keepalivedFindings.valueNotUsed, {
         summary: `the weight of ${entry.name} is ignored: ${owner} has priority 255`,
         detail:
           'Keepalived logs a message and uses weight 0, so the group cannot run on a node where this check fails.',
@@ -98,11 +98,11 @@ export function settleSyncGroups(
     };
     return {
       ...group,
-      trackScripts: group.trackScripts.map(harden),
-      trackInterfaces: group.trackInterfaces.map(harden),
-      trackFiles: group.trackFiles.map(harden),
-      trackProcesses: group.trackProcesses.map(harden),
-      trackBfds: group.trackBfds.map(harden),
+      trackScripts: group.trackScripts.map(resetWeightToZero),
+      trackInterfaces: group.trackInterfaces.map(resetWeightToZero),
+      trackFiles: group.trackFiles.map(resetWeightToZero),
+      trackProcesses: group.trackProcesses.map(resetWeightToZero),
+      trackBfds: group.trackBfds.map(resetWeightToZero),
     };
   });
 }
@@ -111,7 +111,7 @@ function reportUnknownMembers(group: SyncGroup, names: ReadonlySet<string>, log:
   for (const { value: name, span } of group.memberLines.flatMap(({ directive }) => directive.words)) {
     if (names.has(name)) continue;
     const near = similarWord(name, [...names]);
-    log.warn(keepalivedFindings.unknownMember, {
+    log.reportFinding(keepalivedFindings.unknownMember, {
       summary: `vrrp_sync_group ${group.name} names ${name}, which is not a vrrp_instance here`,
       detail: 'Keepalived warns and runs the group without it.',
       at: span,
@@ -124,12 +124,12 @@ function reportUnknownMembers(group: SyncGroup, names: ReadonlySet<string>, log:
  * True if Keepalived keeps the sync group. Releases 1.2.20 to 1.4.1 remove a group with only one instance (tested with
  * 1.2.19, 1.2.24, 1.3.9 and 2.0.19).
  */
-function staysWith(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): boolean {
+function isSyncGroupKept(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog): boolean {
   if (!isAtLeast(log.release, '1.2.20') || isAtLeast(log.release, '1.4.2')) return true;
   if (group.members.filter((name) => names.has(name)).length > 1) return true;
   const notifies = group.notifyScripts.length > 0;
-  log.say(group.directive, keepalivedFindings.onlyMember, {
-    fate: 'Keepalived removes a vrrp_sync_group with one instance.',
+  log.reportLine(group.directive, keepalivedFindings.onlyMember, {
+    ignoredBecause: 'Keepalived removes a vrrp_sync_group with one instance.',
     summary: `vrrp_sync_group ${group.name} has only one instance: Keepalived removes it`,
     detail: notifies
       ? 'Up to 1.4.1 its notify scripts never run.'
@@ -148,13 +148,13 @@ function staysWith(group: SyncGroup, names: ReadonlySet<string>, log: ReadingLog
  * dropped. Processes keep their weights. Interfaces keep theirs since 2.0 (measured with 2.2.7), and get weight 0 up to
  * 1.4 (measured with 1.3.9).
  */
-export function settleMembers(
+export function applySyncGroupSettings(
   instances: readonly VrrpInstance[],
   groups: readonly SyncGroup[],
   globals: GlobalDefinitions,
   log: ReadingLog,
 ): VrrpInstance[] {
-  const groupOf = groupsByMember(groups);
+  const groupOf = indexGroupsByMember(groups);
   return instances.map((instance) => {
     const { notifiesPriorityChanges, trackFiles, trackBfds, trackInterfaces, priority, name } = instance;
     const group = groupOf.get(name);
@@ -168,52 +168,56 @@ export function settleMembers(
       reason = `sync group ${group.name} ignores the weights of its members`;
     else if (isOwner) reason = 'an instance with priority 255 ignores weights';
     if (reason === undefined) return settled;
-    const without = (entries: readonly TrackEntry[], hard?: typeof hardLink) =>
-      entries.flatMap((entry) => withoutWeight(entry, hard, { reason, group, log }));
-    const withoutFileWeight = (entry: TrackEntry) => {
-      if (entry.weight !== 1) return without([entry]);
+    const removeWeights = (entries: readonly TrackEntry[], hard?: typeof linkWeightResetMessage) =>
+      entries.flatMap((entry) => removeIgnoredWeight(entry, hard, { reason, group, log }));
+    const removeFileWeight = (entry: TrackEntry) => {
+      if (entry.weight !== 1) return removeWeights([entry]);
       // If the release loses the tracked file altogether, a warning about its changed weight would be misleading.
-      return loses('trackFiles', log.release) ? [{ ...entry, weight: 0 }] : without([entry], hardFile);
+      return hasTrackListBug('trackFiles', log.release)
+        ? [{ ...entry, weight: 0 }]
+        : removeWeights([entry], fileWeightResetMessage);
     };
     const member = {
       ...settled,
-      trackFiles: trackFiles.flatMap(withoutFileWeight),
-      trackBfds: without(trackBfds),
+      trackFiles: trackFiles.flatMap(removeFileWeight),
+      trackBfds: removeWeights(trackBfds),
       trackInterfaces:
-        isOwner || isAtLeast(log.release, '2.0.0') ? trackInterfaces : without(trackInterfaces, hardLink),
+        isOwner || isAtLeast(log.release, '2.0.0')
+          ? trackInterfaces
+          : removeWeights(trackInterfaces, linkWeightResetMessage),
     };
     reportLostChecks(member, group, log);
     return member;
   });
 }
 
-const hardFile = {
+const fileWeightResetMessage = {
   detail: 'Keepalived uses weight 0 instead, so any value other than 0 in the file means FAULT.',
   help: 'write weight 0, or track it in the group',
 };
-const hardLink = {
+const linkWeightResetMessage = {
   detail:
     'Up to 1.4, Keepalived uses weight 0 instead, so a lost link puts the whole group into FAULT. Since 2.0, the weight is used.',
   help: 'write weight 0; or add global_tracking to the group, which uses the weight',
 };
 
 /** @param hard - The message to use if the entry stays with weight 0. If it is undefined, the entry is dropped. */
-function withoutWeight(
+function removeIgnoredWeight(
   entry: TrackEntry,
-  hard: typeof hardFile | undefined,
+  hard: typeof fileWeightResetMessage | undefined,
   { reason, group, log }: { reason: string; group: SyncGroup | undefined; log: ReadingLog },
 ): TrackEntry[] {
   if (entry.weight === 0) return [entry];
   const shared = [...(group?.trackFiles ?? []), ...(group?.trackBfds ?? [])];
   if (!hard && shared.some(({ name }) => name === entry.name)) {
-    log.ignore(entry.from, 'Keepalived drops the entry, and uses the entry of the sync group instead.');
+    log.markIgnored(entry.from, 'Keepalived drops the entry, and uses the entry of the sync group instead.');
     return [];
   }
-  log.say(entry.from, keepalivedFindings.syncWeightDropped, {
-    ...(!hard && { fate: `Keepalived drops the entry: ${reason}.` }),
+  log.reportLine(entry.from, keepalivedFindings.syncWeightDropped, {
+    ...(!hard && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: `the weight of ${entry.name} is ignored: ${reason}`,
     detail: hard?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',
-    help: hard?.help ?? hardFile.help,
+    help: hard?.help ?? fileWeightResetMessage.help,
   });
   return hard ? [{ ...entry, weight: 0 }] : [];
 }

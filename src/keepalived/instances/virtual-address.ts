@@ -1,7 +1,7 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
 import { entryShapes, findToken } from '../../../grammar/directives/entries.ts';
-import { isKnownTo } from '../../../grammar/directives/index.ts';
-import { cut } from '../../../grammar/directives/spec.ts';
+import { isSupportedByRelease } from '../../../grammar/directives/index.ts';
+import { splitAtFirst } from '../../../grammar/directives/spec.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { EntryContext } from '../routing/route.ts';
@@ -15,7 +15,7 @@ import {
   parseIpAddress,
   readPrefixLength,
 } from '../words/ip-address.ts';
-import { type ReadingLog, readLeadingWhole, usedValue } from '../words/reading-log.ts';
+import { effectiveValueOf, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
 
 export type VirtualAddress = NonNullable<ReturnType<typeof readVirtualAddress>>;
 
@@ -28,12 +28,12 @@ export function readVirtualAddress(
   { log, trackGroups }: Pick<EntryContext, 'log' | 'trackGroups'>,
 ) {
   const [head] = entry.directive.words;
-  const [text, length] = cut(head.value, '/');
+  const [text, length] = splitAtFirst(head.value, '/');
   const address = parseIpAddress(text);
   const options = address ? readOptions(entry, address, trackGroups, log) : `${head.value} is not an address`;
   if (!address || typeof options === 'string') {
-    log.say(entry, keepalivedFindings.entryDropped, {
-      fate: `Keepalived drops the entry: ${options}.`,
+    log.reportLine(entry, keepalivedFindings.entryDropped, {
+      ignoredBecause: `Keepalived drops the entry: ${options}.`,
       summary: String(options),
       detail: 'Keepalived logs the entry and ignores it.',
       help: 'correct the entry, or delete it',
@@ -41,34 +41,34 @@ export function readVirtualAddress(
     return undefined;
   }
   const { values, flags } = options;
-  const value = (name: string) => values.get(name)?.value;
+  const getOptionValue = (name: string) => values.get(name)?.value;
   const bits = bitsOf(address.family);
   const written =
     length === undefined ? bits : readPrefixLength(length, address.family, head.span, log, true);
-  const peer = parseIpAddress(value('peer') ?? '');
+  const peer = parseIpAddress(getOptionValue('peer') ?? '');
   const broadcast = values.get('sign') ?? values.get('brd');
-  if (peer && broadcast) reportBesidePeer(broadcast, 'broadcast address', log);
-  if (peer && written !== bits) reportBesidePeer(head, 'prefix length', log);
+  if (peer && broadcast) reportUnusedWithPeer(broadcast, 'broadcast address', log);
+  if (peer && written !== bits) reportUnusedWithPeer(head, 'prefix length', log);
   const prefixLength = peer ? bits : written;
   return {
     address,
     prefixLength,
     /** The interface of the address. If it is undefined, the interface of the instance is used. */
-    device: value('dev'),
-    label: value('label'),
-    broadcast: peer ? undefined : broadcastOf(broadcast?.value, address, prefixLength),
+    device: getOptionValue('dev'),
+    label: getOptionValue('label'),
+    broadcast: peer ? undefined : resolveBroadcastAddress(broadcast?.value, address, prefixLength),
     peer,
-    scope: value('scope') === 'global' ? undefined : value('scope'),
-    preferredLft: value('preferred_lft'),
+    scope: getOptionValue('scope') === 'global' ? undefined : getOptionValue('scope'),
+    preferredLft: getOptionValue('preferred_lft'),
     noPrefixRoute: flags.has('noprefixroute'),
     // Releases up to 1.4 never track the interface of an address, so they behave as if no_track were set.
     noTrack: flags.has('no_track') || !isAtLeast(log.release, '2.0.0'),
     /** The rarely used options of the entry, as they are written in the configuration. */
     unusual: ['home', '-nodad', 'mngtmpaddr', 'autojoin', 'use_vmac', 'peer'].flatMap((name) =>
-      flags.has(name) ? name : values.has(name) ? `${name} ${value(name)}` : [],
+      flags.has(name) ? name : values.has(name) ? `${name} ${getOptionValue(name)}` : [],
     ),
     /** The track_group that the entry names. Only static addresses can have one. */
-    trackGroup: value('track_group'),
+    trackGroup: getOptionValue('track_group'),
     /** True if the address has its own virtual MAC interface. */
     usesVmac: flags.has('use_vmac'),
     excluded: entry.keywords.at(-1) === 'virtual_ipaddress_excluded',
@@ -102,7 +102,7 @@ export function isUnassignable({ address, device, unusual }: VirtualAddress): bo
 }
 
 /** Computes the broadcast address. `+` sets all host bits and `-` clears them. A /31 or /32 network has none. */
-function broadcastOf(
+function resolveBroadcastAddress(
   text: string | undefined,
   { value }: IpAddress,
   prefixLength: number,
@@ -130,7 +130,8 @@ function readOptions(
     const { value: name } = word;
     const option = findToken(entryShapes.address, name);
     const isOfOthers = name === (trackGroups ? 'use_vmac' : 'track_group');
-    if (!option || isOfOthers || !isKnownTo(log.release, option)) reportUnknown(word, log);
+    if (!option || isOfOthers || !isSupportedByRelease(log.release, option))
+      reportUnknownAddressOption(word, log);
     else if (option.shape === name) flags.add(name);
     else {
       const value = words.next().value;
@@ -138,11 +139,11 @@ function readOptions(
       if (name === 'track_group' && trackGroups) {
         const isSecond = values.has(name);
         if (!isSecond && trackGroups.includes(value.value)) values.set(name, value);
-        else reportUnusable(name, value, log);
+        else reportInvalidOptionValue(name, value, log);
         // Keepalived stops reading the entry at a second track_group.
         if (isSecond) break;
       } else {
-        const problem = takeValue(values, name, value, address, log);
+        const problem = storeOptionValue(values, name, value, address, log);
         if (problem !== undefined) return problem;
       }
     }
@@ -151,7 +152,7 @@ function readOptions(
 }
 
 /** Stores the value of an option if it is valid. Returns the reason if the value makes Keepalived drop the entry. */
-function takeValue(
+function storeOptionValue(
   values: Map<string, Word>,
   option: string,
   word: Word,
@@ -173,34 +174,34 @@ function takeValue(
     else if (parseIpAddress(text)?.family === 'ipv4') values.set('brd', word);
     else return `${text} is not a broadcast address`;
   } else if (option === 'scope') {
-    const scope = scopeName(text);
-    if (scope === undefined) reportUnusable(option, word, log);
+    const scope = resolveScopeName(text);
+    if (scope === undefined) reportInvalidOptionValue(option, word, log);
     else if (!isIpv6) values.set('scope', { ...word, value: scope });
   } else if (option === 'peer') {
     // Keepalived uses the first valid peer.
     if (values.has('peer') || parseIpAddress(text)?.family !== address.family) {
-      reportUnusable(option, word, log);
+      reportInvalidOptionValue(option, word, log);
     } else values.set('peer', word);
   } else if (text === 'forever') values.set(option, word);
   else {
-    const reading = readLeadingWhole(text, 0, 4_294_967_295);
-    const seconds = usedValue(reading);
-    if ('problem' in reading) reportUnusable(option, word, log, seconds);
+    const reading = readLeadingInteger(text, 0, 4_294_967_295);
+    const seconds = effectiveValueOf(reading);
+    if ('problem' in reading) reportInvalidOptionValue(option, word, log, seconds);
     if (seconds !== undefined) values.set(option, { ...word, value: String(seconds) });
   }
   return undefined;
 }
 
 /** Returns the name of an address scope that is given by name or number. A number without a name is kept. */
-function scopeName(text: string): string | undefined {
+function resolveScopeName(text: string): string | undefined {
   const names = Object.entries(routingNames.scope.known);
   const number = /^\+?(0[xX][0-9a-fA-F]+|\d+)$/.test(text) ? Number(text) : Number.NaN;
   const known = names.find(([name, value]) => name === text || value === number);
   return known?.[0] ?? (number <= 255 ? String(number) : undefined);
 }
 
-function reportUnusable(option: string, word: Word, log: ReadingLog, instead?: number): void {
-  log.warn(keepalivedFindings.valueNotUsed, {
+function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, instead?: number): void {
+  log.reportFinding(keepalivedFindings.valueNotUsed, {
     summary: `${option} ${word.value} cannot be used`,
     detail: `Keepalived logs a message and ${instead === undefined ? 'ignores it' : `uses ${instead}`}. It still uses the address.`,
     at: word.span,
@@ -212,9 +213,13 @@ function reportUnusable(option: string, word: Word, log: ReadingLog, instead?: n
  * Reports a prefix length or broadcast address in an entry with a peer. A point-to-point address has neither, and 2.2.7
  * logs this regardless of the order of the options.
  */
-function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length', log: ReadingLog): void {
+function reportUnusedWithPeer(
+  word: Word,
+  what: 'broadcast address' | 'prefix length',
+  log: ReadingLog,
+): void {
   const isLength = what === 'prefix length';
-  log.warn(keepalivedFindings.besidePeer, {
+  log.reportFinding(keepalivedFindings.besidePeer, {
     summary: `the ${what} ${isLength ? 'of ' : ''}${word.value} is not used next to a peer`,
     detail: isLength
       ? 'Keepalived logs a message and uses /32 (IPv6: /128), with the peer.'
@@ -224,9 +229,9 @@ function reportBesidePeer(word: Word, what: 'broadcast address' | 'prefix length
   });
 }
 
-function reportUnknown(word: Word, log: ReadingLog): void {
-  const second = parseIpAddress(cut(word.value, '/')[0]) !== undefined;
-  log.warn(second ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
+function reportUnknownAddressOption(word: Word, log: ReadingLog): void {
+  const second = parseIpAddress(splitAtFirst(word.value, '/')[0]) !== undefined;
+  log.reportFinding(second ? keepalivedFindings.surplusWords : keepalivedFindings.entryDropped, {
     summary: `'${word.value}' is not an option of an address`,
     detail: second
       ? 'Keepalived reads one address per line and ignores this one as an unknown option.'

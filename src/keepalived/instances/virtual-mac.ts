@@ -1,9 +1,9 @@
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { dropOption, takeBack } from '../words/entry-words.ts';
+import { reportIgnoredOption, reportSettingWithoutEffect } from '../words/entry-words.ts';
 import { bitsOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
-import { canBeInterface } from '../words/reading-log.ts';
+import { isValidInterfaceName } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
 /**
@@ -15,29 +15,33 @@ export function readVirtualInterface(facts: InstanceFacts) {
   const vmacs = childrenNamed(block, 'use_vmac');
   const [ipvlan, ...repeats] = childrenNamed(block, 'use_ipvlan');
   const from = ipvlan ?? vmacs[0];
-  const base = log.flag(block, 'vmac_xmit_base');
-  if (base && vmacs.length === 0) takeBack(base, 'vmac_xmit_base needs use_vmac', log);
+  const base = log.findFlagLine(block, 'vmac_xmit_base');
+  if (base && vmacs.length === 0) reportSettingWithoutEffect(base, 'vmac_xmit_base needs use_vmac', log);
   if (!from) return undefined;
   if (saysUnicast && !hasInterface)
-    return takeBack(from, 'a unicast instance without an interface cannot have a virtual interface', log);
+    return reportSettingWithoutEffect(
+      from,
+      'a unicast instance without an interface cannot have a virtual interface',
+      log,
+    );
   /** True if adverts are sent from the base interface instead of the virtual one. */
-  const sendsFromBase = vmacs.length > 0 && readsFromBase(base, from, facts);
-  for (const repeat of repeats) log.repeated(repeat, from, 'use_ipvlan');
+  const sendsFromBase = vmacs.length > 0 && resolveVmacXmitBase(base, from, facts);
+  for (const repeat of repeats) log.reportRepeatedLine(repeat, from, 'use_ipvlan');
   const read = ipvlan ? readIpvlan(ipvlan, facts) : readVmac(vmacs, facts);
   return { ...read, sendsFromBase, from };
 }
 
-function readsFromBase(
+function resolveVmacXmitBase(
   base: BoundDirective | undefined,
   from: BoundDirective,
   { saysUnicast, strict, log }: InstanceFacts,
 ): boolean {
   if (strict && (base || saysUnicast)) {
-    if (base) takeBack(base, 'strict mode excludes vmac_xmit_base', log);
+    if (base) reportSettingWithoutEffect(base, 'strict mode excludes vmac_xmit_base', log);
     return false;
   }
   if (saysUnicast && !base) {
-    log.say(from, keepalivedFindings.withoutEffect, {
+    log.reportLine(from, keepalivedFindings.withoutEffect, {
       summary: 'use_vmac with unicast settings sends from the base interface',
       detail: 'Keepalived sets vmac_xmit_base: unicast adverts cannot be sent from a virtual MAC address.',
       help: 'add vmac_xmit_base',
@@ -46,7 +50,7 @@ function readsFromBase(
   return base !== undefined || saysUnicast;
 }
 
-interface Described {
+interface VirtualInterfaceOptions {
   readonly kind: 'vmac' | 'ipvlan';
   /**
    * The name of the interface. If it is undefined, Keepalived builds one from vmac_prefix and the virtual router ID.
@@ -67,7 +71,7 @@ interface Described {
  * Returns the arguments of use_vmac or use_ipvlan that give the name, address or mode of the interface. It skips the
  * options `name`, `group GROUP` and `netlink_notify_msg`, which exist since 2.3.0.
  */
-function describingWords(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
+function getInterfaceArguments(line: BoundDirective, { log }: InstanceFacts): readonly string[] {
   const words = argumentsOf(line);
   if (!isAtLeast(log.release, '2.3.0')) return words;
   return words.filter(
@@ -76,30 +80,31 @@ function describingWords(line: BoundDirective, { log }: InstanceFacts): readonly
 }
 
 /** Reads the first interface name and MAC address from use_vmac. Up to 2.2, only two arguments per line are used. */
-function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): Described {
+function readVmac(lines: readonly BoundDirective[], facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, strict } = facts;
-  const read: Described = { kind: 'vmac' };
+  const read: VirtualInterfaceOptions = { kind: 'vmac' };
   for (const line of lines) {
-    const words = describingWords(line, facts);
+    const words = getInterfaceArguments(line, facts);
     const counted = isAtLeast(log.release, '2.3.0') ? words.length : 2;
     for (const word of words.slice(0, counted)) {
       if (word.includes(':')) {
-        const octets = read.mac === undefined ? readMac(word) : 'there is one already';
-        if (typeof octets === 'string') dropOption(log, line, `MAC address ${word}`, octets);
+        const octets = read.mac === undefined ? parseMacAddress(word) : 'there is one already';
+        if (typeof octets === 'string') reportIgnoredOption(log, line, `MAC address ${word}`, octets);
         else read.mac = octets;
-      } else takeName(read, word, line, canBeInterface(word), facts);
+      } else storeInterfaceName(read, word, line, isValidInterfaceName(word), facts);
     }
     const surplus = words.slice(counted);
-    if (surplus.length > 0) dropOption(log, line, surplus.join(' '), 'use_vmac takes at most two words');
+    if (surplus.length > 0)
+      reportIgnoredOption(log, line, surplus.join(' '), 'use_vmac takes at most two words');
   }
   const [first] = lines;
   if (!read.mac || !strict || !first) return read;
-  takeBack(first, 'strict mode does not allow a custom MAC address', log);
+  reportSettingWithoutEffect(first, 'strict mode does not allow a custom MAC address', log);
   return { ...read, mac: undefined };
 }
 
 /** Parses the MAC address of use_vmac into octets. If it is invalid, returns the reason as a string. */
-function readMac(text: string): readonly number[] | string {
+function parseMacAddress(text: string): readonly number[] | string {
   const parts = text.replace(/:$/, '').split(':');
   const octets = parts.map((part) => (/^[0-9a-fA-F]{1,2}$/.test(part) ? Number.parseInt(part, 16) : -1));
   if (octets.includes(-1) || octets.length < 5 || octets.length > 6) return 'not five or six octets';
@@ -109,27 +114,28 @@ function readMac(text: string): readonly number[] | string {
 }
 
 /** Reads the first address, mode and interface name from use_ipvlan. */
-function readIpvlan(line: BoundDirective, facts: InstanceFacts): Described {
+function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfaceOptions {
   const { log, family } = facts;
-  const read: Described = { kind: 'ipvlan' };
-  for (const word of describingWords(line, facts)) {
+  const read: VirtualInterfaceOptions = { kind: 'ipvlan' };
+  for (const word of getInterfaceArguments(line, facts)) {
     // A word is an address only if its optional prefix length is valid. Any other word is an interface name.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {
-      if (read.mode) dropOption(log, line, word, `the mode is ${read.mode} already`);
+      if (read.mode) reportIgnoredOption(log, line, word, `the mode is ${read.mode} already`);
       else read.mode = word;
     } else if (!address || Number(length ?? 0) > bitsOf(address.family))
-      takeName(read, word, line, word.length <= 15, facts);
-    else if (read.address) dropOption(log, line, word, 'there is an address already');
-    else if (address.family !== family) dropOption(log, line, word, 'of another family than the instance');
+      storeInterfaceName(read, word, line, word.length <= 15, facts);
+    else if (read.address) reportIgnoredOption(log, line, word, 'there is an address already');
+    else if (address.family !== family)
+      reportIgnoredOption(log, line, word, 'of another family than the instance');
     else {
       read.address = address;
       read.prefixLength = length === undefined ? undefined : Number(length);
     }
   }
   if (family === 'ipv4' && !read.address) {
-    log.say(line, keepalivedFindings.alwaysInFault, {
+    log.reportLine(line, keepalivedFindings.alwaysInFault, {
       summary: 'an IPv4 instance with use_ipvlan needs an address for the interface',
       detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
       after: 'After the migration, this node can hold the VIPs.',
@@ -139,8 +145,8 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): Described {
   return read;
 }
 
-function takeName(
-  read: Described,
+function storeInterfaceName(
+  read: VirtualInterfaceOptions,
   word: string,
   line: BoundDirective,
   canBeName: boolean,
@@ -151,5 +157,5 @@ function takeName(
   else if (!canBeName) problem = 'not the name of an interface';
   else if (interfacesTaken.has(word)) problem = 'another instance has an interface of this name';
   if (problem === undefined) read.name = word;
-  else dropOption(log, line, word, problem);
+  else reportIgnoredOption(log, line, word, problem);
 }

@@ -12,82 +12,87 @@ import {
   childrenNamed,
   entriesOf,
 } from '../words/bound-directive.ts';
-import { takeBack } from '../words/entry-words.ts';
-import { type IpAddress, isMulticast, parseBareAddress } from '../words/ip-address.ts';
+import { reportSettingWithoutEffect } from '../words/entry-words.ts';
+import { type IpAddress, isMulticast, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
 import {
-  canBeInterface,
+  isValidInterfaceName,
   type Reading,
   type ReadingLog,
   readBoolean,
-  readLenientWhole,
-  readSecondsMs,
-  readWhole,
-  reportImpossibleInterface,
+  readIntegerArgument,
+  readLenientInteger,
+  readSecondsAsMs,
+  reportInvalidInterfaceName,
   type Setting,
 } from '../words/reading-log.ts';
 import { readAddressing } from './addressing.ts';
-import { readAnnouncement } from './announcement.ts';
+import { readGarpSettings } from './announcement.ts';
 import type { InstanceContext, InstanceFacts } from './instance-facts.ts';
 import { readNotifyScripts } from './notify-scripts.ts';
-import { strictly } from './strict-mode.ts';
+import { applyStrictMode } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
 /** The priority of the address owner. Weights never change it. */
 export const ownerPriority = 255;
 
 /** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
-function readBehaviour(facts: InstanceFacts, hasVirtualInterface: boolean) {
+function readNonElectionSettings(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
   const [from] = childrenNamed(block, 'notify_deleted');
   // The following values are not used. They are read only to report repeated lines and invalid values.
-  log.flag(block, 'linkbeat_use_polling');
-  log.last(block, 'debug', 0, readLenientWhole);
-  log.last(block, 'skip_check_adv_addr', false, readSkip);
+  log.findFlagLine(block, 'linkbeat_use_polling');
+  log.readLastSetting(block, 'debug', 0, readLenientInteger);
+  log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
   const adverts = { lower_prio_no_advert: true, higher_prio_send_advert: false };
   for (const [keyword, inStrict] of Object.entries(adverts))
-    strictly(log.last(block, keyword, inStrict, readBoolean), inStrict, facts, true);
+    applyStrictMode(log.readLastSetting(block, keyword, inStrict, readBoolean), inStrict, facts, true);
   const notifiesDeleted: Setting<boolean> = { value: from !== undefined, from };
   return {
     /** True if the host accepts packets that are addressed to the VIPs. */
-    accepts: readAccept(facts),
+    accepts: readAcceptMode(facts),
     /** The promote_secondaries setting. It is false on a virtual interface, where Keepalived ignores the keyword. */
-    promotesSecondaries: hasVirtualInterface ? readPromotion(facts) : log.isOn(block, 'promote_secondaries'),
-    smtpAlert: log.last(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
+    promotesSecondaries: hasVirtualInterface
+      ? readPromoteSecondaries(facts)
+      : log.readFlagSetting(block, 'promote_secondaries'),
+    smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
     /** The instance's own notify_priority_changes. If it is not set, the sync group or global_defs decides. */
-    notifiesPriorityChanges: readPriorityChanges(block, log),
+    notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
     /** True if Keepalived reports DELETED instead of FAULT when a reload removes the instance. */
     notifiesDeleted,
   };
 }
 
-export function readPriorityChanges(block: BoundDirective, log: ReadingLog): Setting<boolean | undefined> {
-  return log.last<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
+export function readNotifyPriorityChanges(
+  block: BoundDirective,
+  log: ReadingLog,
+): Setting<boolean | undefined> {
+  return log.readLastSetting<boolean | undefined>(block, 'notify_priority_changes', undefined, readBoolean);
 }
 
 /**
  * Reads accept and no_accept. In strict mode, only the address owner accepts packets by default. With VRRP version 2,
  * strict mode even overrides `accept`.
  */
-function readAccept({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
-  const given = log.last<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
+function readAcceptMode({ block, strict, isOwner, version, log }: InstanceFacts): Setting<boolean> {
+  const given = log.readLastSetting<boolean>(block, ['accept', 'no_accept'], isOwner || !strict, (line) => ({
     value: line.directive.words[0].value === 'accept',
   }));
   if (!given.value || isOwner || !strict || version !== 2) return given;
-  if (given.from) takeBack(given.from, 'strict mode excludes it in VRRP version 2', log);
+  if (given.from) reportSettingWithoutEffect(given.from, 'strict mode excludes it in VRRP version 2', log);
   return { value: false };
 }
 
 /** Reads skip_check_adv_addr. Any boolean value turns it on, even `off` (measured with 2.2.7 and 2.4.3). */
-function readSkip(line: BoundDirective): Reading<boolean> {
+function readSkipCheckAdvAddr(line: BoundDirective): Reading<boolean> {
   const reading = readBoolean(line);
   if ('problem' in reading || reading.value) return reading;
   return { problem: `Keepalived treats ${argumentOf(line)} as on`, instead: true, shown: 'on' };
 }
 
-function readPromotion({ block, log }: InstanceFacts): Setting<boolean> {
-  const from = log.flag(block, 'promote_secondaries');
+function readPromoteSecondaries({ block, log }: InstanceFacts): Setting<boolean> {
+  const from = log.findFlagLine(block, 'promote_secondaries');
   if (!from) return { value: false };
-  log.say(from, keepalivedFindings.withoutEffect, {
+  log.reportLine(from, keepalivedFindings.withoutEffect, {
     summary: 'promote_secondaries has no effect in Keepalived: a virtual interface has it anyway',
     detail:
       'Keepalived logs a message and ignores it. The setting has an effect only if the VIPs move to the base interface.',
@@ -103,7 +108,12 @@ type State = 'MASTER' | 'BACKUP';
  * @param startsByAdvert - True if AH authentication makes a node wait for an advert before it becomes master. Since
  * 2.0.0, that applies to every node except the address owner.
  */
-function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolean, log: ReadingLog) {
+function readElectionSettings(
+  block: BoundDirective,
+  strict: boolean,
+  startsByAdvert: boolean,
+  log: ReadingLog,
+) {
   const written = readState(block, log);
   const priority = readPriority(block, written?.value, log);
   // By default, only the address owner starts as MASTER. Strict mode and AH authentication enforce this rule.
@@ -114,7 +124,7 @@ function readRole(block: BoundDirective, strict: boolean, startsByAdvert: boolea
     const reason = strict
       ? 'in strict mode, the initial state is MASTER with priority 255 and BACKUP otherwise'
       : 'AH authentication requires it';
-    log.ignore(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
+    log.markIgnored(written.from, `Keepalived uses the state ${derived}: ${reason}.`);
   }
   const state: Setting<State> = isKept ? written : { value: derived };
   return { state, priority, ...readPreemption(block, state.value, priority.value, strict, log) };
@@ -130,8 +140,8 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
     const word = argumentOf(bound);
     const isBackup = word === 'BACKUP' || (word !== 'MASTER' && !isAtLeast(log.release, '2.0.0'));
     if (isBackup && state?.value === 'MASTER') {
-      log.say(bound, keepalivedFindings.valueNotUsed, {
-        fate: 'The state is already MASTER and stays MASTER.',
+      log.reportLine(bound, keepalivedFindings.valueNotUsed, {
+        ignoredBecause: 'The state is already MASTER and stays MASTER.',
         summary: `state ${word} is ignored after state MASTER`,
         detail: 'Keepalived uses MASTER, whichever of the two comes first.',
         notes: state.from && [{ text: 'state MASTER is here', at: state.from.directive.span }],
@@ -139,26 +149,26 @@ function readState(block: BoundDirective, log: ReadingLog): Setting<State> | und
       });
       continue;
     }
-    if (state?.from) log.ignore(state.from, 'A later state wins.');
+    if (state?.from) log.markIgnored(state.from, 'A later state wins.');
     if (word === 'MASTER' || word === 'BACKUP') {
       state = { value: word, from: bound };
       continue;
     }
     state = { value: 'BACKUP' };
-    log.say(bound, keepalivedFindings.valueNotUsed, {
-      fate: `Keepalived does not know the state ${word} and uses BACKUP.`,
+    log.reportLine(bound, keepalivedFindings.valueNotUsed, {
+      ignoredBecause: `Keepalived does not know the state ${word} and uses BACKUP.`,
       summary: `state ${word} is neither MASTER nor BACKUP`,
       detail: 'Keepalived logs a message and uses BACKUP.',
       at: argumentSpan(bound),
       help: 'write MASTER or BACKUP, in capitals',
-      suggestion: meantState(word, argumentSpan(bound)),
+      suggestion: suggestState(word, argumentSpan(bound)),
     });
   }
   return state;
 }
 
 /** Suggests the correct state for `master` or `backup` in the wrong case, and for `slave`. */
-function meantState(word: string, at: Span): { at: Span; text: State } | undefined {
+function suggestState(word: string, at: Span): { at: Span; text: State } | undefined {
   if (/^master$/i.test(word)) return { at, text: 'MASTER' };
   return /^(?:backup|slave)$/i.test(word) ? { at, text: 'BACKUP' } : undefined;
 }
@@ -168,7 +178,7 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
   const given = childrenNamed(block, 'priority').length > 0;
   const fallback = !given && state === 'MASTER' && isAtLeast(log.release, '1.2.20') ? ownerPriority : 100;
   if (fallback === ownerPriority) {
-    log.warn(keepalivedFindings.masterWithoutPriority, {
+    log.reportFinding(keepalivedFindings.masterWithoutPriority, {
       summary: `vrrp_instance ${argumentOf(block)} has state MASTER and no priority: Keepalived uses 255`,
       detail:
         'That makes the node the address owner. Weights have no effect on it, and it always takes the VIPs back.',
@@ -176,7 +186,7 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
       help: 'give it the priority that it should have',
     });
   }
-  return log.last(block, 'priority', fallback, (bound) => readWhole(bound, 100));
+  return log.readLastSetting(block, 'priority', fallback, (bound) => readIntegerArgument(bound, 100));
 }
 
 /**
@@ -194,7 +204,7 @@ function readPreemption(
   const lines = childrenNamed(block, 'nopreempt', 'preempt');
   const last = lines.at(-1);
   for (const earlier of lines.slice(0, -1)) {
-    log.ignore(earlier, 'A later line of nopreempt or preempt wins.');
+    log.markIgnored(earlier, 'A later line of nopreempt or preempt wins.');
   }
   const says = last?.directive.words[0].value;
   const master = state === 'MASTER' && isAtLeast(log.release, '2.0.0') ? 'state MASTER' : undefined;
@@ -203,8 +213,8 @@ function readPreemption(
     const stateLine = childrenNamed(block, 'state').find((line) => argumentOf(line) === 'MASTER');
     const suggestion =
       stateLine && priority !== ownerPriority ? { at: argumentSpan(stateLine), text: 'BACKUP' } : undefined;
-    log.say(last, keepalivedFindings.nopreemptCleared, {
-      fate: `Keepalived disables nopreempt because of ${cleared}.`,
+    log.reportLine(last, keepalivedFindings.nopreemptCleared, {
+      ignoredBecause: `Keepalived disables nopreempt because of ${cleared}.`,
       summary: `nopreempt has no effect with ${cleared}`,
       detail:
         'Keepalived logs a message and disables nopreempt. When this node comes back, it takes the VIPs from a node with a lower priority.',
@@ -222,42 +232,42 @@ function readPreemption(
     value: !forbids,
     from: forbids || says === 'preempt' ? last : undefined,
   };
-  const delay = log.last(block, 'preempt_delay', 0, (bound) => ({
+  const delay = log.readLastSetting(block, 'preempt_delay', 0, (bound) => ({
     instead: 0,
-    ...readSecondsMs(bound, log.release),
+    ...readSecondsAsMs(bound, log.release),
   }));
   const ends = master ?? (strict ? 'strict mode' : forbids ? 'nopreempt' : undefined);
   if (ends !== undefined && delay.from)
-    log.ignore(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
+    log.markIgnored(delay.from, `Keepalived disables preempt_delay because of ${ends}.`);
   return { preempts, preemptDelayMs: ends === undefined ? delay : { value: 0 } };
 }
 
 /** Reads the settings that control how adverts are sent, except for the interface, source address and peers. */
-function readTransport(facts: InstanceFacts) {
+function readAdvertTransport(facts: InstanceFacts) {
   const { block, log, isUnicast, hasSource, hasInterface } = facts;
-  const source = log.flag(block, 'track_src_ip');
-  if (source && !hasSource) takeBack(source, 'no source address is configured', log);
+  const source = log.findFlagLine(block, 'track_src_ip');
+  if (source && !hasSource) reportSettingWithoutEffect(source, 'no source address is configured', log);
   // Keepalived uses the first vrf line, and only in a unicast instance without an interface.
-  const vrf = log.first(block, 'vrf', (line) => ({ value: line }));
+  const vrf = log.readFirstSetting(block, 'vrf', (line) => ({ value: line }));
   if (vrf && (!isUnicast || hasInterface))
-    takeBack(vrf, 'it is for unicast instances without an interface', log);
-  log.last(block, 'old_unicast_checksum', undefined, readChecksum);
-  const fault = log.flag(block, 'unicast_fault_no_peer');
+    reportSettingWithoutEffect(vrf, 'it is for unicast instances without an interface', log);
+  log.readLastSetting(block, 'old_unicast_checksum', undefined, readOldUnicastChecksum);
+  const fault = log.findFlagLine(block, 'unicast_fault_no_peer');
   if (fault && !isUnicast) {
-    log.say(fault, keepalivedFindings.alwaysInFault, {
+    log.reportLine(fault, keepalivedFindings.alwaysInFault, {
       summary: 'unicast_fault_no_peer is set, but there is no peer',
       detail: 'Keepalived keeps the instance in FAULT, so this node never holds its VIPs.',
       after: 'After the migration, this node can hold the VIPs.',
       help: 'add the peers to unicast_peer',
     });
   }
-  log.flag(block, 'check_unicast_src');
-  const ttl = log.last<number | undefined>(block, 'unicast_ttl', undefined, readWhole);
-  if (ttl.from && !isUnicast) takeBack(ttl.from, 'there are no peers', log);
-  log.last(block, 'kernel_rx_buf_size', 0, readBuffer);
+  log.findFlagLine(block, 'check_unicast_src');
+  const ttl = log.readLastSetting<number | undefined>(block, 'unicast_ttl', undefined, readIntegerArgument);
+  if (ttl.from && !isUnicast) reportSettingWithoutEffect(ttl.from, 'there are no peers', log);
+  log.readLastSetting(block, 'kernel_rx_buf_size', 0, readReceiveBufferSize);
   return {
     /** The multicast group to which adverts are sent. It is undefined for a unicast instance. */
-    multicastGroup: readGroup(facts),
+    multicastGroup: readMulticastGroup(facts),
   };
 }
 
@@ -265,33 +275,40 @@ function readTransport(facts: InstanceFacts) {
  * Reads mcast_dst_ip, which must be a multicast address of the instance's family, and link-local for IPv6. An invalid
  * address resets the group to the default.
  */
-function readGroup({
+function readMulticastGroup({
   block,
   family,
   isUnicast,
   globals,
   log,
 }: InstanceFacts): Setting<IpAddress | undefined> {
-  const given = log.last(block, 'mcast_dst_ip', undefined, (line): Reading<IpAddress | undefined> => {
-    const value = parseBareAddress(argumentOf(line));
-    let problem = 'not a multicast address that Keepalived accepts';
-    if (!value) problem = 'not an address';
-    else if (value.family !== family) problem = 'of another address family than the instance';
-    else if (isMulticast(value, 'link-local')) return { value };
-    return { problem, instead: undefined, shown: 'the default' };
-  });
+  const given = log.readLastSetting(
+    block,
+    'mcast_dst_ip',
+    undefined,
+    (line): Reading<IpAddress | undefined> => {
+      const value = parseAddressIgnoringSuffix(argumentOf(line));
+      let problem = 'not a multicast address that Keepalived accepts';
+      if (!value) problem = 'not an address';
+      else if (value.family !== family) problem = 'of another address family than the instance';
+      else if (isMulticast(value, 'link-local')) return { value };
+      return { problem, instead: undefined, shown: 'the default' };
+    },
+  );
   if (!isUnicast) return given.value ? given : globals.multicastGroups[family];
-  if (given.from) takeBack(given.from, 'adverts go to the peers', log);
+  if (given.from) reportSettingWithoutEffect(given.from, 'adverts go to the peers', log);
   return { value: undefined };
 }
 
-function readChecksum(line: BoundDirective): Reading<undefined> {
+function readOldUnicastChecksum(line: BoundDirective): Reading<undefined> {
   const [word = 'never'] = argumentsOf(line);
   return word === 'never' ? { value: undefined } : { problem: 'the only valid value is never' };
 }
 
-function readBuffer(line: BoundDirective): Reading<number> {
-  return line.directive.words.length === 2 ? readWhole(line) : { problem: 'needs exactly one number' };
+function readReceiveBufferSize(line: BoundDirective): Reading<number> {
+  return line.directive.words.length === 2
+    ? readIntegerArgument(line)
+    : { problem: 'needs exactly one number' };
 }
 
 export const unicastKeywords = [
@@ -306,13 +323,19 @@ export type VrrpInstance = ReturnType<typeof readVrrpInstance>;
 /** Reads a vrrp_instance block, and applies Keepalived's defaults, limits and rules for the order of lines. */
 export function readVrrpInstance(block: BoundDirective, context: InstanceContext) {
   const { globals, definitions, log } = context;
-  const strictMode = log.last(block, 'strict_mode', globals.strict.value, readBoolean);
+  const strictMode = log.readLastSetting(block, 'strict_mode', globals.strict.value, readBoolean);
   const strict = strictMode.value;
   const addressing = readAddressing(block, globals, strict, log);
   const { family, version, sourceAddress, unicastPeers } = addressing;
-  const authenticatesHeaders = !strict && version.value === 2 && family === 'ipv4' && usesHeaders(block);
-  const role = readRole(block, strict, authenticatesHeaders && isAtLeast(log.release, '2.0.0'), log);
-  const own = log.last(block, 'interface', undefined, readInterface);
+  const authenticatesHeaders =
+    !strict && version.value === 2 && family === 'ipv4' && usesAhAuthentication(block);
+  const role = readElectionSettings(
+    block,
+    strict,
+    authenticatesHeaders && isAtLeast(log.release, '2.0.0'),
+    log,
+  );
+  const own = log.readLastSetting(block, 'interface', undefined, readInterface);
   const facts: InstanceFacts = {
     ...context,
     block,
@@ -326,34 +349,39 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     hasInterface: own.value !== undefined,
   };
   const virtualInterface = readVirtualInterface(facts);
-  const downTimer = log.last(block, 'down_timer_adverts', globals.downTimerAdverts.value, readLenientWhole);
-  const untracked = log.flag(block, 'dont_track_primary');
+  const downTimer = log.readLastSetting(
+    block,
+    'down_timer_adverts',
+    globals.downTimerAdverts.value,
+    readLenientInteger,
+  );
+  const untracked = log.findFlagLine(block, 'dont_track_primary');
   return {
     name: argumentOf(block),
     directive: block,
     interface: own,
-    virtualRouterId: log.last(block, 'virtual_router_id', 0, readWhole),
+    virtualRouterId: log.readLastSetting(block, 'virtual_router_id', 0, readIntegerArgument),
     ...role,
     ...addressing,
-    ...readTransport(facts),
-    ...readBehaviour(facts, virtualInterface !== undefined),
+    ...readAdvertTransport(facts),
+    ...readNonElectionSettings(facts, virtualInterface !== undefined),
     virtualInterface,
     /** True if VIPs on other interfaces get their own virtual MAC interfaces. */
-    usesVmacForAddresses: log.isOn(block, 'use_vmac_addr'),
+    usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
     /** True if strict mode enforces the VRRP standard. Without strict_mode, the global vrrp_strict line applies. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
-    downTimerAdverts: strictly(downTimer, 3, facts),
+    downTimerAdverts: applyStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !untracked, from: untracked },
     /**
      * True if a VIP on the instance's interface overrides dont_track_primary. Keepalived 2.0.20 fixed that bug
      * (vrrp.c).
      */
     addressesTrackOwnInterface: !isAtLeast(log.release, '2.0.20'),
-    ...readTrackLists(block, definitions, interfacesOf(block, log), log),
+    ...readTrackLists(block, definitions, createTrackInterfaceResolver(block, log), log),
     virtualRoutes: entriesOf(block, 'virtual_routes').flatMap((entry) => readRoute(entry, context) ?? []),
     virtualRules: entriesOf(block, 'virtual_rules').flatMap((entry) => readRule(entry, context) ?? []),
-    announcement: readAnnouncement(block, log, globals.announcement, strict),
+    announcement: readGarpSettings(block, log, globals.announcement, strict),
     notifyScripts: readNotifyScripts(block, globals.scriptUser?.value, log),
   };
 }
@@ -362,23 +390,25 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
 function readInterface(bound: BoundDirective): Reading<string | undefined> {
   const name = argumentOf(bound);
   if (name.length > 15) return { problem: 'longer than 15 characters' };
-  if (name !== 'lo' && canBeInterface(name)) return { value: name };
+  if (name !== 'lo' && isValidInterfaceName(name)) return { value: name };
   const problem = name === 'lo' ? 'the loopback interface' : 'not the name of an interface';
   return { problem, instead: undefined, shown: 'none' };
 }
 
 /** True if the instance uses AH authentication: its last valid auth_type is AH, and it has a password. */
-function usesHeaders(block: BoundDirective): boolean {
+function usesAhAuthentication(block: BoundDirective): boolean {
   const lines = childrenNamed(block, 'authentication').flatMap(({ children }) => children);
-  const words = (keyword: string) =>
+  const listValues = (keyword: string) =>
     lines.filter((line) => line.directive.words[0].value === keyword).map((line) => argumentOf(line));
-  const type = words('auth_type').findLast((word) => word === 'AH' || word === 'PASS');
-  return type === 'AH' && words('auth_pass').length > 0;
+  const type = listValues('auth_type').findLast((word) => word === 'AH' || word === 'PASS');
+  return type === 'AH' && listValues('auth_pass').length > 0;
 }
 
 /** Reads advert_int. VRRP 2 rounds it to whole seconds, at least 1. VRRP 3 rounds it to 0.01 s, at most 40.95 s. */
 function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<number> {
-  const given = log.last(block, 'advert_int', 1000, (bound) => readSecondsMs(bound, log.release));
+  const given = log.readLastSetting(block, 'advert_int', 1000, (bound) =>
+    readSecondsAsMs(bound, log.release),
+  );
   const step = version === 2 ? 1000 : 10;
   const capped = version === 3 && given.value >= 40_960 ? 40_950 : given.value;
   const value = Math.max(step, Math.round(capped / step) * step);
@@ -390,14 +420,15 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
  * ignores an entry for the instance's own interface. Earlier releases track it like any other (tested with 1.3.9 and
  * 1.4.5).
  */
-function interfacesOf(block: BoundDirective, log: ReadingLog): DefaultWeight {
+function createTrackInterfaceResolver(block: BoundDirective, log: ReadingLog): DefaultWeight {
   const own = childrenNamed(block, 'interface').at(-1);
   return (name, entry) => {
-    if (!canBeInterface(name)) reportImpossibleInterface('track_interface', name, entry.directive.span, log);
+    if (!isValidInterfaceName(name))
+      reportInvalidInterfaceName('track_interface', name, entry.directive.span, log);
     if (!own || argumentOf(own) !== name || !isAtLeast(log.release, '2.0.0'))
       return { weight: 0, reverse: false };
     const off = childrenNamed(block, 'dont_track_primary').length > 0;
-    log.ignore(
+    log.markIgnored(
       entry,
       `${name} is the instance's own interface: Keepalived ignores the entry${off ? '' : ' and tracks it anyway'}.`,
     );

@@ -56,11 +56,14 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
  * Builds an lvs_sync_daemon line without an instance, which makes the checker process run both sync threads. The kernel
  * allows a node to send and receive at the same time. Returns no line if the release is too old for this.
  */
-function syncWithoutInstance(daemon: SyncDaemon, { instances, release }: NodeConfiguration): Directive[] {
+function buildStandaloneSyncDaemonLine(
+  daemon: SyncDaemon,
+  { instances, release }: NodeConfiguration,
+): Directive[] {
   // The manual page of 2.1.5 is the first to allow lvs_sync_daemon without an instance.
   if (!isAtLeast(release, '2.1.5')) return [];
   const options = syncOptions(daemon, instances).flat();
-  return [lineOf(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
+  return [buildDirective(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
 }
 
 /** Returns the options of the sync daemon. If they have no `id`, the virtual router ID of its instance is added. */
@@ -97,30 +100,33 @@ interface CopiedLines {
 export function checkerFile(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
   const copied: CopiedLines = { kept: new Set(), unwritable: [] };
-  const roots = new Set(blocksOf(configuration));
+  const roots = new Set(listLoadBalancerBlocks(configuration));
   const daemon = readSyncDaemon(configuration);
-  const sync = daemon?.instance === undefined ? [] : syncWithoutInstance(daemon, configuration);
+  const sync = daemon?.instance === undefined ? [] : buildStandaloneSyncDaemonLine(daemon, configuration);
   const lines = configuration.directives.flatMap((root) => {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
       // Keywords that control the whole daemon, such as its network namespace, are copied too.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
-      return roots.has(root) || isOfParent ? copy(root, root, configuration, copied) : [];
+      return roots.has(root) || isOfParent ? copyDirective(root, root, configuration, copied) : [];
     }
     const inside = root.children.flatMap((line) => {
       const isDaemon = line === daemon?.directive;
       if (isDaemon && daemon.instance !== undefined) return sync;
       const isRead = isDaemon || checkerGlobals.has(line.directive.words[0].value);
-      return isRead ? copy(line, root, configuration, copied) : [];
+      return isRead ? copyDirective(line, root, configuration, copied) : [];
     });
     if (inside.length === 0) return [];
     copied.kept.add(root);
-    return [withBlock(root.directive, inside)];
+    return [attachBlock(root.directive, inside)];
   });
   // An lvs_sync_daemon_interface of an instance becomes an lvs_sync_daemon line in global_defs.
   const moved = daemon?.directive.keywords[0] === 'global_defs' ? [] : sync;
-  const statements = [...moved.map((line) => withBlock(lineOf(line, ['global_defs']), [line])), ...lines];
+  const statements = [
+    ...moved.map((line) => attachBlock(buildDirective(line, ['global_defs']), [line])),
+    ...lines,
+  ];
   const text = printConfiguration(
     { kind: 'configuration', statements },
     // Keepalived splits lines at 1023 bytes, so indentation could break a line that only just fits.
@@ -136,7 +142,7 @@ export function checkerFile(configuration: NodeConfiguration) {
 }
 
 /** Copies a line and all lines of its block that Keepalived reads. `root` is the top-level block that contains it. */
-function copy(
+function copyDirective(
   bound: BoundDirective,
   root: BoundDirective,
   configuration: NodeConfiguration,
@@ -150,22 +156,22 @@ function copy(
   const isSecret = line.words.some(({ value }) => value === maskedSecret);
   if (isSecret && bound.keywords.join('/') === 'SSL/password') {
     copied.password = bound;
-    return [lineOf(line, [secretPlace])];
+    return [buildDirective(line, [secretPlace])];
   }
-  if (isSecret || !isWritable(line, root.directive)) {
+  if (isSecret || !isPrintableDirective(line, root.directive)) {
     copied.unwritable.push(bound);
     return [];
   }
   copied.kept.add(bound);
-  const inside = children.flatMap((child) => copy(child, root, configuration, copied));
-  return [isBlock ? withBlock(line, inside) : line];
+  const inside = children.flatMap((child) => copyDirective(child, root, configuration, copied));
+  return [isBlock ? attachBlock(line, inside) : line];
 }
 
 /** The placeholder for the include of the secret file. It is not a keyword, so no copied line can be equal to it. */
 const secretPlace = 'kp2pcm_secret';
 
 /** Returns the top-level blocks that the load balancer and its health checks need. */
-function blocksOf(configuration: NodeConfiguration): BoundDirective[] {
+function listLoadBalancerBlocks(configuration: NodeConfiguration): BoundDirective[] {
   const { virtualServers, virtualServerGroups, sslClient, trackFiles, bfdInstances } = configuration;
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((server) => server.checkers),
@@ -181,20 +187,23 @@ function blocksOf(configuration: NodeConfiguration): BoundDirective[] {
   ].map(({ directive }) => directive);
 }
 
-function withBlock({ block: _, ...line }: Directive, statements: readonly Statement[]): Directive {
+function attachBlock({ block: _, ...line }: Directive, statements: readonly Statement[]): Directive {
   return { ...line, block: { open: line.span, close: line.span, statements } };
 }
 
-function lineOf({ span }: Directive, [keyword, ...values]: readonly [string, ...string[]]): Directive {
-  const wordOf = (value: string): Word => ({ value, quoted: false, span });
-  const words: [Word, ...Word[]] = [wordOf(keyword), ...values.map(wordOf)];
+function buildDirective(
+  { span }: Directive,
+  [keyword, ...values]: readonly [string, ...string[]],
+): Directive {
+  const buildWord = (value: string): Word => ({ value, quoted: false, span });
+  const words: [Word, ...Word[]] = [buildWord(keyword), ...values.map(buildWord)];
   return { kind: 'directive', words, text: lineOfWords(words), span };
 }
 
 /** True if the line can be printed. That depends on how often Keepalived strips comments in its top-level block. */
-function isWritable(directive: Directive, root: Directive): boolean {
+function isPrintableDirective(directive: Directive, root: Directive): boolean {
   try {
-    printConfiguration({ kind: 'configuration', statements: [withBlock(root, [directive])] });
+    printConfiguration({ kind: 'configuration', statements: [attachBlock(root, [directive])] });
     return true;
   } catch (error) {
     if (error instanceof RangeError) return false;

@@ -13,16 +13,21 @@ import {
   type BoundDirective,
   childrenNamed,
 } from '../words/bound-directive.ts';
-import { type IpAddress, isLinkLocal, parseBareAddress, type ServerAddress } from '../words/ip-address.ts';
 import {
+  type IpAddress,
+  isLinkLocal,
+  parseAddressIgnoringSuffix,
+  type ServerAddress,
+} from '../words/ip-address.ts';
+import {
+  effectiveValueOf,
+  parseSecondsAsMs,
   type Reading,
   ReadingLog,
   readBoolean,
-  readLeadingWhole,
-  readLenientWhole,
-  readSecondsWordMs,
-  readWhole,
-  usedValue,
+  readIntegerArgument,
+  readLeadingInteger,
+  readLenientInteger,
 } from '../words/reading-log.ts';
 import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
@@ -32,12 +37,12 @@ const longestConnectMs = 4_294_967.295;
 const longestMs = 1e16;
 const microsecondMs = 0.001;
 
-const readPeriod = (bound: BoundDirective) => readSecondsWordMs(argumentOf(bound), microsecondMs, longestMs);
-const readDelay = (bound: BoundDirective) => readSecondsWordMs(argumentOf(bound), 0, longestMs);
+const readPeriod = (bound: BoundDirective) => parseSecondsAsMs(argumentOf(bound), microsecondMs, longestMs);
+const readDelay = (bound: BoundDirective) => parseSecondsAsMs(argumentOf(bound), 0, longestMs);
 
 export function readConnectTimeout(block: BlockContent, inheritedMs: number, log: ReadingLog): number {
-  return log.last(block, 'connect_timeout', inheritedMs, (bound) =>
-    readSecondsWordMs(argumentOf(bound), microsecondMs, longestConnectMs),
+  return log.readLastSetting(block, 'connect_timeout', inheritedMs, (bound) =>
+    parseSecondsAsMs(argumentOf(bound), microsecondMs, longestConnectMs),
   ).value;
 }
 
@@ -50,15 +55,15 @@ export function readCheckDefaults(
   const { delayBeforeRetryMs, warmupMs } = inherited;
   const isRealServer = block.directive.words[0].value === 'real_server';
   return {
-    delayLoopMs: log.last(block, 'delay_loop', inherited.delayLoopMs, readPeriod).value,
+    delayLoopMs: log.readLastSetting(block, 'delay_loop', inherited.delayLoopMs, readPeriod).value,
     connectTimeoutMs: readConnectTimeout(block, inherited.connectTimeoutMs, log),
-    retry: log.last(block, 'retry', inherited.retry, readWhole).value,
-    delayBeforeRetryMs: log.last(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
-    warmupMs: log.last(block, 'warmup', warmupMs, readDelay).value,
+    retry: log.readLastSetting(block, 'retry', inherited.retry, readIntegerArgument).value,
+    delayBeforeRetryMs: log.readLastSetting(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
+    warmupMs: log.readLastSetting(block, 'warmup', warmupMs, readDelay).value,
     // In a real server, alpha takes a boolean argument. In a virtual server, it is a plain flag.
     alpha: isRealServer
-      ? log.last(block, 'alpha', inherited.alpha, readBoolean).value
-      : log.flag(block, 'alpha') !== undefined || inherited.alpha,
+      ? log.readLastSetting(block, 'alpha', inherited.alpha, readBoolean).value
+      : log.findFlagLine(block, 'alpha') !== undefined || inherited.alpha,
   };
 }
 
@@ -74,19 +79,24 @@ const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly de
  * Reads the timing and retries of a health check. Missing settings come from its server, then from the defaults for its
  * kind.
  */
-function readRepetition(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
+function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
   const kind = retryOfKind[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
-  const delayLoopMs = log.last(block, 'delay_loop', server.delayLoopMs, readPeriod).value;
+  const delayLoopMs = log.readLastSetting(block, 'delay_loop', server.delayLoopMs, readPeriod).value;
   const delayBeforeRetryMs = server.delayBeforeRetryMs ?? kind.delayMs ?? delayLoopMs;
   return {
     delayLoopMs,
     /** The maximum random delay before the first check. */
-    warmupMs: log.last(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelay).value,
-    retry: log.last(block, ['retry', 'nb_get_retry'], server.retry ?? kind.retry, readLenientWhole).value,
-    delayBeforeRetryMs: log.last(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
+    warmupMs: log.readLastSetting(block, 'warmup', server.warmupMs ?? delayLoopMs, readDelay).value,
+    retry: log.readLastSetting(
+      block,
+      ['retry', 'nb_get_retry'],
+      server.retry ?? kind.retry,
+      readLenientInteger,
+    ).value,
+    delayBeforeRetryMs: log.readLastSetting(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
     /** True if the server counts as down until this check has succeeded once. */
-    alpha: log.last(block, 'alpha', server.alpha, readBoolean).value,
-    logAllFailures: log.last(block, 'log_all_failures', false, readBoolean).value,
+    alpha: log.readLastSetting(block, 'alpha', server.alpha, readBoolean).value,
+    logAllFailures: log.readLastSetting(block, 'log_all_failures', false, readBoolean).value,
   };
 }
 
@@ -99,19 +109,19 @@ function readConnection(
   connectTimeoutMs: number,
   log: ReadingLog,
 ) {
-  const readings = readAddresses(block, server.address);
+  const readings = readConnectAndBindAddresses(block, server.address);
   const readAddress = (bound: BoundDirective) => readings.get(bound) ?? { problem: 'not an address' };
   return {
     /** The address to check. It is undefined if the last connect_ip is invalid, so that the check can never connect. */
-    address: log.last(block, 'connect_ip', server.address, readAddress).value,
-    port: log.last(block, 'connect_port', server.port, readLenientWhole).value,
-    bindAddress: log.last(block, 'bindto', undefined, readAddress).value,
+    address: log.readLastSetting(block, 'connect_ip', server.address, readAddress).value,
+    port: log.readLastSetting(block, 'connect_port', server.port, readLenientInteger).value,
+    bindAddress: log.readLastSetting(block, 'bindto', undefined, readAddress).value,
     /** The source port of the check. 0 means any port. */
-    bindPort: log.last(block, 'bind_port', 0, readLenientWhole).value,
-    bindInterface: log.last(block, 'bind_if', undefined, readInterfaceName).value,
+    bindPort: log.readLastSetting(block, 'bind_port', 0, readLenientInteger).value,
+    bindInterface: log.readLastSetting(block, 'bind_if', undefined, readInterfaceName).value,
     connectTimeoutMs: readConnectTimeout(block, connectTimeoutMs, log),
     /** The firewall mark of the check's packets. 0 means no mark. */
-    firewallMark: log.last(block, 'fwmark', 0, readLenientWhole).value,
+    firewallMark: log.readLastSetting(block, 'fwmark', 0, readLenientInteger).value,
   };
 }
 
@@ -119,7 +129,7 @@ function readConnection(
  * Reads the connect_ip and bindto lines. Keepalived clears an address that is invalid, or whose family differs from
  * that of the other address.
  */
-function readAddresses(
+function readConnectAndBindAddresses(
   block: BoundDirective,
   server: IpAddress | undefined,
 ): Map<BoundDirective, Reading<IpAddress | undefined>> {
@@ -129,7 +139,7 @@ function readAddresses(
     const keyword = line.directive.words[0].value;
     const [end, itsName] =
       keyword === 'bindto' ? ['connect_ip', 'the address to connect to'] : ['bindto', 'bindto'];
-    const [given, other] = [parseBareAddress(argumentOf(line)), ends[end]];
+    const [given, other] = [parseAddressIgnoringSuffix(argumentOf(line)), ends[end]];
     const fits = given && (!other || other.family === given.family);
     const problem = given ? `not of the family of ${itsName}` : 'not an address';
     readings.set(line, fits ? { value: given } : { problem, instead: undefined, shown: 'none' });
@@ -144,7 +154,7 @@ function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
 }
 
 /** True if Keepalived keeps a health check with this connection. It drops a link-local address without bind_if. */
-function isReachable(connection: Connection, checker: BoundDirective, log: ReadingLog): boolean {
+function checkLinkLocalConnection(connection: Connection, checker: BoundDirective, log: ReadingLog): boolean {
   const { address, bindInterface } = connection;
   if (!address || !isLinkLocal(address) || bindInterface !== undefined) return true;
   dropChecker(checker, `${address.text} is link-local, and there is no bind_if`, log);
@@ -153,8 +163,8 @@ function isReachable(connection: Connection, checker: BoundDirective, log: Readi
 
 function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog): undefined {
   const [{ value: keyword }] = checker.directive.words;
-  log.say(checker, keepalivedFindings.checkerDropped, {
-    fate: `Keepalived ignores the ${keyword}: ${problem}.`,
+  log.reportLine(checker, keepalivedFindings.checkerDropped, {
+    ignoredBecause: `Keepalived ignores the ${keyword}: ${problem}.`,
     summary: `this ${keyword} is ignored: ${problem}`,
     detail: 'Keepalived logs a message. The real server counts as up without this check.',
     help: 'complete it, or delete it',
@@ -166,19 +176,23 @@ function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog):
  */
 function readHttpRequests(block: BoundDirective, log: ReadingLog) {
   const requests = {
-    httpProtocol: log.last(block, 'http_protocol', '1.0', readHttpProtocol).value,
+    httpProtocol: log.readLastSetting(block, 'http_protocol', '1.0', readHttpProtocol).value,
     /** The Host header. If it is undefined, Keepalived uses that of the real or virtual server, or else the address. */
-    virtualHost: readName(block, 'virtualhost', log),
-    enableSni: log.last(block, 'enable_sni', false, readBoolean).value,
-    fastRecovery: log.last(block, 'fast_recovery', false, readBoolean).value,
+    virtualHost: readNameArgument(block, 'virtualhost', log),
+    enableSni: log.readLastSetting(block, 'enable_sni', false, readBoolean).value,
+    fastRecovery: log.readLastSetting(block, 'fast_recovery', false, readBoolean).value,
     urls: childrenNamed(block, 'url').flatMap((url) => readUrl(url, log) ?? []),
   };
   return requests.urls.length > 0 ? requests : dropChecker(block, 'it has no url with a path', log);
 }
 
 /** Reads a keyword whose argument is a name. Keepalived logs and ignores such a line if the name is missing. */
-export function readName(block: BoundDirective, keyword: string, log: ReadingLog): string | undefined {
-  return log.last<string | undefined>(block, keyword, undefined, (bound) => {
+export function readNameArgument(
+  block: BoundDirective,
+  keyword: string,
+  log: ReadingLog,
+): string | undefined {
+  return log.readLastSetting<string | undefined>(block, keyword, undefined, (bound) => {
     const [name] = argumentsOf(bound);
     return name === undefined ? { problem: 'it has no name' } : { value: name };
   }).value;
@@ -192,12 +206,12 @@ function readHttpProtocol(bound: BoundDirective): Reading<'1.0' | '1.1' | '1.0C'
 }
 
 function readUrl(block: BoundDirective, log: ReadingLog) {
-  const path = log.last<string | undefined>(block, 'path', undefined, (bound) => ({
+  const path = log.readLastSetting<string | undefined>(block, 'path', undefined, (bound) => ({
     value: argumentOf(bound),
   })).value;
   if (path === undefined) {
-    log.say(block, keepalivedFindings.checkerDropped, {
-      fate: 'Keepalived ignores a url without a path.',
+    log.reportLine(block, keepalivedFindings.checkerDropped, {
+      ignoredBecause: 'Keepalived ignores a url without a path.',
       summary: 'this url is ignored: it has no path',
       detail: 'Keepalived logs a message and continues with the other urls.',
       help: 'give it a path line: path /',
@@ -208,13 +222,13 @@ function readUrl(block: BoundDirective, log: ReadingLog) {
     directive: block,
     path,
     /** The expected MD5 digest of the response body. */
-    digest: log.first(block, 'digest', (line) => {
+    digest: log.readFirstSetting(block, 'digest', (line) => {
       const digest = argumentOf(line).toLowerCase();
       return /^[0-9a-f]{32}$/.test(digest) ? { value: digest } : { problem: 'not 32 hexadecimal digits' };
     }),
     statusCodes: readStatusCodes(block, log),
     /** The Host header for this url. If it is undefined, the header of the health check is used. */
-    virtualHost: readName(block, 'virtualhost', log),
+    virtualHost: readNameArgument(block, 'virtualhost', log),
     regex: readBodyRegex(block, log),
   };
 }
@@ -228,7 +242,7 @@ function readStatusCodes(block: BoundDirective, log: ReadingLog): { first: numbe
       const [first, last] = [Number(low), Number(high)];
       const isValid = low !== '' && first >= 100 && last <= 599 && first <= last;
       if (!isValid)
-        log.say(line, keepalivedFindings.valueNotUsed, {
+        log.reportLine(line, keepalivedFindings.valueNotUsed, {
           summary: `status_code ${word}: not a code or range from 100 to 599`,
           detail: 'Keepalived logs a message and ignores it.',
           help: 'write codes and ranges: status_code 200-204 301',
@@ -258,11 +272,11 @@ const parameters = ['regex_no_match', 'regex_options', 'regex_min_offset', 'rege
 
 /** Reads the regex of a url and its options. Without a regex, the options are reported as having no effect. */
 function readBodyRegex(block: BoundDirective, log: ReadingLog) {
-  const pattern = log.last<string | undefined>(block, 'regex', undefined, readPattern).value;
+  const pattern = log.readLastSetting<string | undefined>(block, 'regex', undefined, readRegexPattern).value;
   if (pattern === undefined) {
     for (const line of childrenNamed(block, ...parameters)) {
-      log.say(line, keepalivedFindings.valueNotUsed, {
-        fate: 'The url has no regex.',
+      log.reportLine(line, keepalivedFindings.valueNotUsed, {
+        ignoredBecause: 'The url has no regex.',
         summary: `${line.directive.words[0].value} has no effect without a regex`,
         detail: 'Keepalived logs a message and ignores the line.',
         help: 'add a regex line to the url, or delete this line',
@@ -270,11 +284,16 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
     }
     return undefined;
   }
-  const minOffset = log.last(block, 'regex_min_offset', 0, readOffset).value;
-  const maxOffset = log.last<number | undefined>(block, 'regex_max_offset', undefined, readOffset).value;
+  const minOffset = log.readLastSetting(block, 'regex_min_offset', 0, readRegexOffset).value;
+  const maxOffset = log.readLastSetting<number | undefined>(
+    block,
+    'regex_max_offset',
+    undefined,
+    readRegexOffset,
+  ).value;
   const inOrder = maxOffset === undefined || minOffset <= maxOffset;
   if (!inOrder) {
-    log.say(block, keepalivedFindings.serverChanged, {
+    log.reportLine(block, keepalivedFindings.serverChanged, {
       summary: `regex_min_offset ${minOffset} is above regex_max_offset ${maxOffset}`,
       detail: 'Keepalived logs a message and uses neither.',
       help: 'make regex_max_offset the larger one',
@@ -282,36 +301,36 @@ function readBodyRegex(block: BoundDirective, log: ReadingLog) {
   }
   return {
     pattern,
-    options: readOptions(block, log),
+    options: readRegexOptions(block, log),
     /** True if the check succeeds only when the body does not match the regex. */
-    noMatch: log.flag(block, 'regex_no_match') !== undefined,
+    noMatch: log.findFlagLine(block, 'regex_no_match') !== undefined,
     minOffset: inOrder ? minOffset : 0,
     maxOffset: inOrder ? maxOffset : undefined,
   };
 }
 
 /** Reads the pattern of a regex line. Keepalived splits this line like a script command, with quotes and escapes. */
-function readPattern(bound: BoundDirective): Reading<string | undefined> {
+function readRegexPattern(bound: BoundDirective): Reading<string | undefined> {
   const words = splitScriptWords(bound.directive.text);
   if (words?.length === 2) return { value: words[1] };
   return { problem: 'not one word: quote it, and escape backslashes and quotes in it' };
 }
 
 /** Reads regex_min_offset or regex_max_offset. Keepalived logs an invalid number and uses 0. */
-function readOffset(bound: BoundDirective): Reading<number> {
+function readRegexOffset(bound: BoundDirective): Reading<number> {
   const words = argumentsOf(bound);
   const [text = ''] = words;
   if (words.length === 1 && /^\s*\+?\d+$/.test(text)) return { value: Number(text) };
   return { problem: 'not one whole number', instead: 0 };
 }
 
-function readOptions(block: BoundDirective, log: ReadingLog): readonly string[] {
+function readRegexOptions(block: BoundDirective, log: ReadingLog): readonly string[] {
   const options = new Set<string>();
   for (const line of childrenNamed(block, 'regex_options')) {
     for (const word of argumentsOf(line)) {
       if (knownOptions.has(word)) options.add(word);
       else
-        log.say(line, keepalivedFindings.valueNotUsed, {
+        log.reportLine(line, keepalivedFindings.valueNotUsed, {
           summary: `regex_options ${word}: not an option that Keepalived knows`,
           detail: 'Keepalived ignores it without logging it.',
           help: `the options are ${[...knownOptions].join(', ')}`,
@@ -347,7 +366,8 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
       return readSmtpChecks(child, { ...context, connectTimeoutMs });
     const checker = readChecker(child, followed, context);
     const isKept =
-      checker && (!('connection' in checker) || isReachable(checker.connection, child, context.log));
+      checker &&
+      (!('connection' in checker) || checkLinkLocalConnection(checker.connection, child, context.log));
     return isKept ? [checker] : [];
   });
 }
@@ -355,25 +375,25 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
 /** Reads one health check. `followed` has the BFD sessions that earlier checks of the same server use. */
 function readChecker(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
-  const connecting = <Kind extends string>(kind: Kind) => ({
+  const readNetworkCheck = <Kind extends string>(kind: Kind) => ({
     kind,
     directive,
     connection: readConnection(directive, destination, defaults.connectTimeoutMs, log),
-    ...readRepetition(directive, defaults, log),
+    ...readCheckTiming(directive, defaults, log),
   });
   const keyword = directive.directive.words[0].value;
   switch (keyword) {
     case 'TCP_CHECK':
     case 'PING_CHECK':
-      return connecting(keyword);
+      return readNetworkCheck(keyword);
     case 'UDP_CHECK':
-      return { ...connecting(keyword), ...readDatagrams(directive, log) };
+      return { ...readNetworkCheck(keyword), ...readUdpPayloadAndReply(directive, log) };
     case 'DNS_CHECK':
-      return { ...connecting(keyword), ...readQuestion(directive, log) };
+      return { ...readNetworkCheck(keyword), ...readDnsQuery(directive, log) };
     case 'HTTP_GET':
     case 'SSL_GET': {
       const requests = readHttpRequests(directive, log);
-      return requests && { ...connecting(keyword), ...requests };
+      return requests && { ...readNetworkCheck(keyword), ...requests };
     }
     case 'MISC_CHECK':
       return readMiscCheck(directive, context);
@@ -401,8 +421,8 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const check = {
     kind: 'SMTP_CHECK' as const,
     directive: block,
-    ...readRepetition({ ...block, children }, defaults, log),
-    heloName: readName(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
+    ...readCheckTiming({ ...block, children }, defaults, log),
+    heloName: readNameArgument(block, 'helo_name', log) ?? 'smtpchecker.keepalived.org',
   };
   const notSaid = -1;
   const given = readConnection(block, { address: undefined, port: 0 }, notSaid, log);
@@ -419,25 +439,25 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
       connectTimeoutMs: given.connectTimeoutMs === notSaid ? connectTimeoutMs : given.connectTimeoutMs,
     };
     // If the SMTP_CHECK's own connection is invalid, Keepalived drops the whole check with all its hosts.
-    if (!isReachable(own, block, log)) return [];
+    if (!checkLinkLocalConnection(own, block, log)) return [];
     connections.push(own);
   }
   for (const host of hosts) {
     // In 2.2.7, a host block does not inherit connect_timeout, so its default is 0.
     const connection = readConnection(host, destination, 0, log);
-    if (isReachable(connection, host, log)) connections.push(connection);
+    if (checkLinkLocalConnection(connection, host, log)) connections.push(connection);
   }
   return connections.map((connection) => ({ ...check, connection }));
 }
 
 const recordTypes = ['A', 'NS', 'CNAME', 'SOA', 'MX', 'TXT', 'AAAA', 'RRSIG', 'DNSKEY'];
 
-function readQuestion(block: BoundDirective, log: ReadingLog) {
-  const recordType = log.last(block, 'type', 'SOA', (bound): Reading<string> => {
+function readDnsQuery(block: BoundDirective, log: ReadingLog) {
+  const recordType = log.readLastSetting(block, 'type', 'SOA', (bound): Reading<string> => {
     const type = argumentOf(bound).toUpperCase();
     return recordTypes.includes(type) ? { value: type } : { problem: 'an unknown record type' };
   }).value;
-  const name = log.first(block, 'name', (line) => {
+  const name = log.readFirstSetting(block, 'name', (line) => {
     const text = argumentOf(line);
     return text.includes('..') || /^\../.test(text) ? { problem: 'it has an empty label' } : { value: text };
   });
@@ -446,36 +466,46 @@ function readQuestion(block: BoundDirective, log: ReadingLog) {
 }
 
 function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUser, log }: CheckerContext) {
-  const { value: argv, from: line = block } = log.last<readonly string[]>(block, 'misc_path', [], (bound) => {
-    const command = readCheckCommand(bound, 'MISC_CHECK', log);
-    return command.length > 0 ? { value: command } : { problem: 'not a valid command' };
-  });
+  const { value: argv, from: line = block } = log.readLastSetting<readonly string[]>(
+    block,
+    'misc_path',
+    [],
+    (bound) => {
+      const command = readCheckCommand(bound, 'MISC_CHECK', log);
+      return command.length > 0 ? { value: command } : { problem: 'not a valid command' };
+    },
+  );
   if (argv.length === 0) return dropChecker(block, 'it has no misc_path with a command', log);
   const lost = `the real server ${destination.address?.text} is not checked by this MISC_CHECK`;
   if (reportDisabledCheck(line, argv[0] ?? '', lost, log)) {
-    log.ignore(block, 'Keepalived finds no program of this name, and removes the checker.');
+    log.markIgnored(block, 'Keepalived finds no program of this name, and removes the checker.');
     return undefined;
   }
   return {
     kind: 'MISC_CHECK' as const,
     directive: block,
     argv,
-    ...readRepetition(block, defaults, log),
+    ...readCheckTiming(block, defaults, log),
     /** The time allowed for the command. 0 means the delay_loop of the virtual server. */
-    timeoutMs: log.last(block, 'misc_timeout', 0, readLenientWhole).value * 1000,
+    timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readLenientInteger).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
-    dynamic: log.flag(block, 'misc_dynamic') !== undefined,
-    user: log.last(block, 'user', scriptUser, readUser).value,
+    dynamic: log.findFlagLine(block, 'misc_dynamic') !== undefined,
+    user: log.readLastSetting(block, 'user', scriptUser, readUser).value,
   };
 }
 
 function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
-  const file = log.last(block, 'track_file', undefined, (bound): Reading<TrackedFile | undefined> => {
-    const found = files.get(argumentOf(bound));
-    return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
-  }).value;
+  const file = log.readLastSetting(
+    block,
+    'track_file',
+    undefined,
+    (bound): Reading<TrackedFile | undefined> => {
+      const found = files.get(argumentOf(bound));
+      return found ? { value: found } : { problem: 'no track_file of this name is defined before' };
+    },
+  ).value;
   if (!file) return dropChecker(block, 'it has no track_file that is defined before', log);
-  const { weight, reverse } = log.last(block, 'weight', file, readFileWeight).value;
+  const { weight, reverse } = log.readLastSetting(block, 'weight', file, readFileWeight).value;
   return {
     kind: 'FILE_CHECK' as const,
     directive: block,
@@ -494,7 +524,7 @@ const largestWeight = 2_147_483_647;
 function readFileWeight(bound: BoundDirective): Reading<FileWeight> {
   const [text, option] = argumentsOf(bound);
   if (text === undefined) return { problem: 'it has no value' };
-  const weight = usedValue(readLeadingWhole(text, -largestWeight, largestWeight));
+  const weight = effectiveValueOf(readLeadingInteger(text, -largestWeight, largestWeight));
   if (weight === undefined) return { problem: `outside ${-largestWeight} to ${largestWeight}` };
   if (option !== undefined && option !== 'reverse' && option !== 'noreverse')
     return { problem: `'${option}' is neither reverse nor noreverse` };
@@ -514,20 +544,20 @@ function readBfdCheck(block: BoundDirective, followed: Set<string>, context: Che
   else if (followed.has(name)) problem = `the server already tracks ${name}`;
   if (problem !== undefined) return dropChecker(block, problem, log);
   followed.add(name);
-  const alpha = log.last(block, 'alpha', defaults.alpha, readBoolean).value;
+  const alpha = log.readLastSetting(block, 'alpha', defaults.alpha, readBoolean).value;
   return { kind: 'BFD_CHECK' as const, directive: block, bfdInstance: name, alpha };
 }
 
 /** Reads the payload and the expected reply of a UDP_CHECK. */
-function readDatagrams(block: BoundDirective, log: ReadingLog) {
-  const minLength = log.last(block, 'min_reply_length', 0, readWhole).value;
-  const maxLength = log.last(block, 'max_reply_length', 255, readWhole).value;
-  const pattern = log.last<string | undefined>(block, 'require_reply', undefined, (bound) =>
-    argumentsOf(bound).length === 0 ? { value: undefined } : readBytes(bound, true),
+function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
+  const minLength = log.readLastSetting(block, 'min_reply_length', 0, readIntegerArgument).value;
+  const maxLength = log.readLastSetting(block, 'max_reply_length', 255, readIntegerArgument).value;
+  const pattern = log.readLastSetting<string | undefined>(block, 'require_reply', undefined, (bound) =>
+    argumentsOf(bound).length === 0 ? { value: undefined } : readHexBytes(bound, true),
   ).value;
   const isRequired = childrenNamed(block, 'require_reply').length > 0;
   if (isRequired && minLength > maxLength) {
-    log.say(block, keepalivedFindings.serverChanged, {
+    log.reportLine(block, keepalivedFindings.serverChanged, {
       summary: `no reply is between ${minLength} and ${maxLength} bytes long`,
       detail: 'Keepalived logs a message. The check always fails.',
       help: 'make max_reply_length the larger one (default: 255)',
@@ -535,8 +565,8 @@ function readDatagrams(block: BoundDirective, log: ReadingLog) {
   }
   return {
     /** The bytes to send, in hexadecimal. If it is undefined, an empty packet is sent. */
-    payload: log.last<string | undefined>(block, 'payload', undefined, (bound) =>
-      argumentsOf(bound).length === 0 ? { problem: 'it has no bytes' } : readBytes(bound, false),
+    payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (bound) =>
+      argumentsOf(bound).length === 0 ? { problem: 'it has no bytes' } : readHexBytes(bound, false),
     ).value,
     /** The required reply, if any. It must begin with `pattern`, which is hexadecimal with x for any digit. */
     reply: isRequired ? { pattern, minLength, maxLength } : undefined,
@@ -547,7 +577,7 @@ function readDatagrams(block: BoundDirective, log: ReadingLog) {
  * Parses hexadecimal bytes, which may be separated by spaces. A single digit before a space is a whole byte. In a
  * pattern, x matches any digit.
  */
-function readBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
+function readHexBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
   const text = argumentsOf(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))

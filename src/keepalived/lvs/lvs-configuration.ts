@@ -42,7 +42,7 @@ export function readLvs(
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
   const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
   const read = (keyword: string) =>
-    log.last<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
+    log.readLastSetting<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
   return read('smtp_alert_checker') ?? read('smtp_alert');
 }
 
@@ -52,15 +52,15 @@ function readSslClient(blocks: readonly BoundDirective[], log: ReadingLog) {
   const block = all.pop();
   if (!block) return undefined;
   for (const earlier of all) {
-    log.say(earlier, keepalivedFindings.overridden, {
-      fate: 'A later SSL block replaces this one.',
+    log.reportLine(earlier, keepalivedFindings.overridden, {
+      ignoredBecause: 'A later SSL block replaces this one.',
       summary: 'this SSL block is replaced by a later one',
       detail: 'Keepalived logs a message and uses nothing of the earlier block.',
       notes: [{ text: 'this one is used', at: block.directive.span }],
     });
   }
   for (const keyword of ['ca', 'certificate', 'key'])
-    log.last(block, keyword, '', (line) =>
+    log.readLastSetting(block, keyword, '', (line) =>
       argumentsOf(line).length === 0 ? { problem: 'it has no value' } : { value: argumentOf(line) },
     );
   return { directive: block };

@@ -1,5 +1,5 @@
 import { keepalivedFindings } from '../findings.ts';
-import { readFirstNotify } from '../instances/notify-scripts.ts';
+import { readFirstNotifyScript } from '../instances/notify-scripts.ts';
 import {
   argumentOf,
   argumentsOf,
@@ -11,20 +11,20 @@ import {
   addressKey,
   type Family,
   formatIpv4,
-  readMark,
+  readFirewallMark,
   readServerAddress,
   type ServerAddress,
 } from '../words/ip-address.ts';
 import {
+  effectiveValueOf,
   type Reading,
   ReadingLog,
   readBoolean,
-  readLeadingWhole,
-  readLenientWhole,
-  readWhole,
-  usedValue,
+  readIntegerArgument,
+  readLeadingInteger,
+  readLenientInteger,
 } from '../words/reading-log.ts';
-import { readCheckDefaults, readCheckers, readConnectTimeout, readName } from './checker.ts';
+import { readCheckDefaults, readCheckers, readConnectTimeout, readNameArgument } from './checker.ts';
 import type {
   CheckDefaults,
   Forwarding,
@@ -68,7 +68,7 @@ function readTunnel(words: readonly string[]): Tunnel | string {
       if (next !== 'ipip' && next !== 'gue' && next !== 'gre') return `'${next}' is not a tunnel type`;
       type = next;
     } else if (word === 'port') {
-      const reading = readLeadingWhole(next ?? '', 1, 65_535);
+      const reading = readLeadingInteger(next ?? '', 1, 65_535);
       if ('problem' in reading) return `the port is ${reading.problem}`;
       port = reading.value;
     } else if (word === 'nocsum' || word === 'csum' || word === 'remcsum') checksum = word;
@@ -81,15 +81,15 @@ function readTunnel(words: readonly string[]): Tunnel | string {
 }
 
 /** Returns the forwarding method after the lb_kind and lvs_method lines of a block have been applied to `before`. */
-function readMethod(
+function resolveForwardingMethod(
   block: BlockContent,
   before: Forwarding | undefined,
   log: ReadingLog,
 ): Forwarding | undefined {
   let method = before;
-  log.last(block, ['lb_kind', 'lvs_method'], before, (line) => {
+  log.readLastSetting(block, ['lb_kind', 'lvs_method'], before, (line) => {
     const reading = readForwarding(line, method);
-    method = usedValue(reading) ?? method;
+    method = effectiveValueOf(reading) ?? method;
     return reading;
   });
   return method;
@@ -113,20 +113,26 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
   return {
     directive: block,
     ...address,
-    weight: log.last(block, 'weight', inherited.weight, readLenientWhole).value,
-    forwarding: readMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
+    weight: log.readLastSetting(block, 'weight', inherited.weight, readLenientInteger).value,
+    forwarding:
+      resolveForwardingMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
     /**
      * The server gets no new connections above the upper threshold, until it falls below the lower one. 0 means no
      * limit.
      */
-    upperThreshold: log.last(block, 'uthreshold', 0, readLenientWhole).value,
-    lowerThreshold: log.last(block, 'lthreshold', 0, readLenientWhole).value,
-    inhibitOnFailure: log.last(block, 'inhibit_on_failure', inherited.inhibitOnFailure, readBoolean).value,
-    notifyUp: readFirstNotify(block, 'notify_up', scriptUser, log),
-    notifyDown: readFirstNotify(block, 'notify_down', scriptUser, log),
+    upperThreshold: log.readLastSetting(block, 'uthreshold', 0, readLenientInteger).value,
+    lowerThreshold: log.readLastSetting(block, 'lthreshold', 0, readLenientInteger).value,
+    inhibitOnFailure: log.readLastSetting(
+      block,
+      'inhibit_on_failure',
+      inherited.inhibitOnFailure,
+      readBoolean,
+    ).value,
+    notifyUp: readFirstNotifyScript(block, 'notify_up', scriptUser, log),
+    notifyDown: readFirstNotifyScript(block, 'notify_down', scriptUser, log),
     ...defaults,
-    smtpAlert: log.last(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
-    virtualHost: readName(block, 'virtualhost', log),
+    smtpAlert: log.readLastSetting(block, 'smtp_alert', context.smtpAlert ?? true, readBoolean).value,
+    virtualHost: readNameArgument(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     checkers: readCheckers(block, { ...context, defaults, destination: address }),
   };
@@ -134,7 +140,7 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
 
 /** Reads snmp_name, which must have exactly one argument. */
 function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefined {
-  return log.last<string | undefined>(block, 'snmp_name', undefined, (bound) =>
+  return log.readLastSetting<string | undefined>(block, 'snmp_name', undefined, (bound) =>
     bound.directive.words.length === 2 ? { value: argumentOf(bound) } : { problem: 'not one name' },
   ).value;
 }
@@ -170,31 +176,31 @@ function readServersInOrder(
   for (const line of block.children) {
     if (line.kind !== 'keyword' || line.verdict) continue;
     const keyword = line.directive.words[0].value;
-    methodBefore = readMethod({ children: [line] }, methodBefore, silent);
+    methodBefore = resolveForwardingMethod({ children: [line] }, methodBefore, silent);
     connectTimeoutMs = readConnectTimeout({ children: [line] }, connectTimeoutMs, silent);
     if (keyword === 'ip_family') family = readIpFamily(line, family, log);
     else if (keyword === 'persistence_granularity') {
-      const { family: its, reading } = readGranularity(line, family);
+      const { family: its, reading } = readPersistenceGranularity(line, family);
       granularities.set(line, reading);
       if ('value' in reading) family ??= its;
     } else if (keyword.startsWith('sorry_server'))
-      sorryServer = readSorryLine(line, sorryServer, methodBefore, log);
+      sorryServer = applySorryServerLine(line, sorryServer, methodBefore, log);
     else if (keyword === 'real_server') {
       const address = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
       if (!address) continue;
-      const method = readMethod(line, methodBefore, silent);
+      const method = resolveForwardingMethod(line, methodBefore, silent);
       if (method?.method !== 'TUN') family ??= address.address.family;
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
         realServers.push(server);
         // This server has no forwarding method, either in its own block or in the lines before it.
         if (!method) withoutMethod.add(server);
-      } else wrongFamily(line, log);
+      } else reportWrongAddressFamily(line, log);
     }
   }
   const isTunnelled = sorryServer?.forwarding?.method === 'TUN';
   if (sorryServer && family && sorryServer.address.family !== family && !isTunnelled) {
-    wrongFamily(sorryServer.from, log);
+    reportWrongAddressFamily(sorryServer.from, log);
     sorryServer = undefined;
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
@@ -209,13 +215,13 @@ function readServersInOrder(
 function readIpFamily(line: BoundDirective, known: Family | undefined, log: ReadingLog): Family | undefined {
   const word = argumentOf(line);
   const family = word === 'inet' ? 'ipv4' : word === 'inet6' ? 'ipv6' : undefined;
-  if (!family) log.refuse(line, 'neither inet nor inet6');
-  else if (known && known !== family) log.refuse(line, 'not the family of the servers');
+  if (!family) log.reportInvalidValue(line, 'neither inet nor inet6');
+  else if (known && known !== family) log.reportInvalidValue(line, 'not the family of the servers');
   return known ?? family;
 }
 
 /** Applies one sorry_server* line. The last valid sorry_server wins, with the settings of the lines after it. */
-function readSorryLine(
+function applySorryServerLine(
   line: BoundDirective,
   server: GivenSorryServer | undefined,
   methodBefore: Forwarding | undefined,
@@ -225,12 +231,12 @@ function readSorryLine(
   if (keyword === 'sorry_server') {
     const given = readServerAddress(argumentOf(line), line.directive.words[2]?.value);
     if (given && server)
-      log.ignore(server.from, `The later sorry_server on line ${line.directive.span.line} wins.`);
+      log.markIgnored(server.from, `The later sorry_server on line ${line.directive.span.line} wins.`);
     if (given) return { ...given, forwarding: methodBefore, inhibitOnFailure: false, from: line };
-    log.refuse(line, 'not an address with a port');
+    log.reportInvalidValue(line, 'not an address with a port');
   } else if (!server) {
-    log.say(line, keepalivedFindings.orderDependent, {
-      fate: 'There is no sorry_server before it.',
+    log.reportLine(line, keepalivedFindings.orderDependent, {
+      ignoredBecause: 'There is no sorry_server before it.',
       summary: `${keyword} is ignored: there is no sorry_server before it`,
       detail: 'Keepalived logs a message and ignores the line.',
       help: 'put it after sorry_server',
@@ -238,16 +244,16 @@ function readSorryLine(
   } else if (keyword === 'sorry_server_inhibit') return { ...server, inhibitOnFailure: true };
   else {
     const reading = readForwarding(line, server.forwarding);
-    if ('problem' in reading) log.refuse(line, reading.problem, reading.shown);
-    return { ...server, forwarding: usedValue(reading) ?? server.forwarding };
+    if ('problem' in reading) log.reportInvalidValue(line, reading.problem, reading.shown);
+    return { ...server, forwarding: effectiveValueOf(reading) ?? server.forwarding };
   }
   return server;
 }
 
-function wrongFamily(line: BoundDirective, log: ReadingLog): void {
+function reportWrongAddressFamily(line: BoundDirective, log: ReadingLog): void {
   const keyword = line.directive.words[0].value;
-  log.say(line, keepalivedFindings.serverSkipped, {
-    fate: `Keepalived skips a ${keyword} of another family than the virtual server.`,
+  log.reportLine(line, keepalivedFindings.serverSkipped, {
+    ignoredBecause: `Keepalived skips a ${keyword} of another family than the virtual server.`,
     summary: `${keyword} ${argumentOf(line)} is ignored: it is not of the virtual server's family`,
     detail:
       'Keepalived logs a message. Only a server that is reached through a tunnel (TUN) may have another family.',
@@ -259,10 +265,10 @@ function wrongFamily(line: BoundDirective, log: ReadingLog): void {
  * Reads persistence_granularity. If the address family is not known yet, a dot in the value means IPv4. Keepalived
  * parses an IPv4 mask with getaddrinfo, which reads `24` as 0.0.0.24.
  */
-function readGranularity(bound: BoundDirective, known: Family | undefined) {
+function readPersistenceGranularity(bound: BoundDirective, known: Family | undefined) {
   const text = argumentOf(bound);
   const family = known ?? (text.includes('.') ? 'ipv4' : 'ipv6');
-  if (family === 'ipv6') return { family, reading: readWhole(bound, undefined, [1, 128]) };
+  if (family === 'ipv6') return { family, reading: readIntegerArgument(bound, undefined, [1, 128]) };
   const mask = parseInternetAddress(text);
   const reading = mask === undefined ? { problem: 'not a netmask' } : { value: formatIpv4(BigInt(mask)) };
   return { family, reading };
@@ -290,20 +296,20 @@ const persistenceDefaultS = 360;
 
 const daemonDefaults: CheckDefaults = { delayLoopMs: 60_000, connectTimeoutMs: 5000, alpha: false };
 
-type GivenVirtualServer = NonNullable<ReturnType<typeof readLines>>;
+type GivenVirtualServer = NonNullable<ReturnType<typeof readVirtualServerLines>>;
 
 /**
  * Reads the lines of a virtual_server block without resolving conflicts between its settings. Returns undefined if the
  * block has no valid address, firewall mark or group.
  */
-function readLines(block: BoundDirective, context: ServerContext) {
+function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const { log, scriptUser, smtpAlert } = context;
   const service = readService(block, context);
   if (!service) return undefined;
-  const forwarding = readMethod(block, undefined, log);
+  const forwarding = resolveForwardingMethod(block, undefined, log);
   const checks = readCheckDefaults(block, daemonDefaults, log);
-  const inhibitOnFailure = log.flag(block, 'inhibit_on_failure') !== undefined;
-  const weight = log.last(block, 'weight', 1, readLenientWhole).value;
+  const inhibitOnFailure = log.findFlagLine(block, 'inhibit_on_failure') !== undefined;
+  const weight = log.readLastSetting(block, 'weight', 1, readLenientInteger).value;
   const { granularities, ...servers } = readServersInOrder(block, service, {
     ...context,
     inherited: { ...checks, weight, inhibitOnFailure },
@@ -314,7 +320,7 @@ function readLines(block: BoundDirective, context: ServerContext) {
   const standardS = [...granularities.values()].some((reading) => 'value' in reading)
     ? persistenceDefaultS
     : 0;
-  const granularity = log.last<Granularity | undefined>(
+  const granularity = log.readLastSetting<Granularity | undefined>(
     block,
     'persistence_granularity',
     undefined,
@@ -323,30 +329,36 @@ function readLines(block: BoundDirective, context: ServerContext) {
   return {
     directive: block,
     service,
-    protocol: log.last<Protocol | undefined>(block, 'protocol', undefined, readProtocol),
+    protocol: log.readLastSetting<Protocol | undefined>(block, 'protocol', undefined, readProtocol),
     ...readScheduler(block, log),
     /** The `ops` line, which turns on one-packet scheduling. */
-    onePacket: log.flag(block, 'ops'),
+    onePacket: log.findFlagLine(block, 'ops'),
     forwarding,
     /** How long a client stays with one real server. With 0, every connection is balanced separately. */
-    persistenceTimeoutS: log.last(block, 'persistence_timeout', standardS, readTimeout).value,
+    persistenceTimeoutS: log.readLastSetting(block, 'persistence_timeout', standardS, readPersistenceTimeout)
+      .value,
     /** The netmask (IPv4) or prefix length (IPv6) that groups clients. If it is undefined, clients are not grouped. */
     persistenceGranularity: granularity === '255.255.255.255' ? undefined : granularity,
-    persistenceEngine: log.last<string | undefined>(block, 'persistence_engine', undefined, readEngine).value,
+    persistenceEngine: log.readLastSetting<string | undefined>(
+      block,
+      'persistence_engine',
+      undefined,
+      readPersistenceEngine,
+    ).value,
     ...checks,
     /** True if a failed real server gets weight 0 instead of being removed. */
     inhibitOnFailure,
     /** True if notify_down and quorum_down also run when Keepalived stops. */
-    omega: log.flag(block, 'omega') !== undefined,
+    omega: log.findFlagLine(block, 'omega') !== undefined,
     /** The ha_suspend line, which makes health checks run only while this host holds the VIP. */
-    haSuspend: log.flag(block, 'ha_suspend'),
-    quorum: log.last(block, 'quorum', 1, (bound) => readLenientWhole(bound, 1)),
-    hysteresis: log.last(block, 'hysteresis', 0, readLenientWhole),
-    quorumUp: readFirstNotify(block, 'quorum_up', scriptUser, log),
-    quorumDown: readFirstNotify(block, 'quorum_down', scriptUser, log),
-    smtpAlert: log.last(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
+    haSuspend: log.findFlagLine(block, 'ha_suspend'),
+    quorum: log.readLastSetting(block, 'quorum', 1, (bound) => readLenientInteger(bound, 1)),
+    hysteresis: log.readLastSetting(block, 'hysteresis', 0, readLenientInteger),
+    quorumUp: readFirstNotifyScript(block, 'quorum_up', scriptUser, log),
+    quorumDown: readFirstNotifyScript(block, 'quorum_down', scriptUser, log),
+    smtpAlert: log.readLastSetting(block, 'smtp_alert', smtpAlert ?? false, readBoolean).value,
     /** The Host header for HTTP checks that do not set their own. */
-    virtualHost: readName(block, 'virtualhost', log),
+    virtualHost: readNameArgument(block, 'virtualhost', log),
     snmpName: readSnmpName(block, log),
     ...servers,
   };
@@ -358,11 +370,11 @@ function readProtocol(bound: BoundDirective): Reading<Protocol> {
   return { problem: 'not TCP, UDP or SCTP' };
 }
 
-function readTimeout(bound: BoundDirective): Reading<number> {
-  return argumentsOf(bound).length === 0 ? { value: persistenceDefaultS } : readWhole(bound);
+function readPersistenceTimeout(bound: BoundDirective): Reading<number> {
+  return argumentsOf(bound).length === 0 ? { value: persistenceDefaultS } : readIntegerArgument(bound);
 }
 
-function readEngine(bound: BoundDirective): Reading<string> {
+function readPersistenceEngine(bound: BoundDirective): Reading<string> {
   const name = argumentOf(bound);
   if (name.length <= 15) return { value: name };
   return { problem: 'longer than 15 characters', instead: name.slice(0, 15) };
@@ -376,7 +388,7 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   }
   const isGroup = first === 'group';
   if (second === undefined) {
-    log.say(block, keepalivedFindings.serverCrash, {
+    log.reportLine(block, keepalivedFindings.serverCrash, {
       summary: `virtual_server ${first} without a ${isGroup ? 'name' : 'number'}`,
       detail: 'Keepalived crashes at this line.',
       help: `write: virtual_server ${first} ${isGroup ? 'NAME' : 'NUMBER'} {`,
@@ -387,9 +399,9 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   if (group) return { kind: 'group', group };
   if (isGroup) return dropVirtualServer(block, `there is no usable virtual_server_group ${second}`, log);
   // Keepalived treats 0 and non-numeric words as no mark, which leaves the virtual server without any service.
-  const mark = readMark(second) ?? 0;
+  const mark = readFirewallMark(second) ?? 0;
   if (mark === 0) {
-    log.warn(keepalivedFindings.serverChanged, {
+    log.reportFinding(keepalivedFindings.serverChanged, {
       summary: `virtual_server fwmark ${second}: not a firewall mark`,
       detail: 'Keepalived continues with a virtual server that has neither a mark nor an address.',
       at: block.directive.words[2]?.span,
@@ -401,8 +413,8 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
 
 function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingLog): undefined {
   const name = block.directive.words.map(({ value }) => value).join(' ');
-  log.say(block, keepalivedFindings.serverSkipped, {
-    fate: `Keepalived ignores the virtual server: ${problem}.`,
+  log.reportLine(block, keepalivedFindings.serverSkipped, {
+    ignoredBecause: `Keepalived ignores the virtual server: ${problem}.`,
     summary: `${name} is ignored: ${problem}`,
     detail: 'Keepalived logs a message and continues without this virtual server.',
     help: 'complete it, or delete it',
@@ -429,19 +441,19 @@ const flags: Readonly<Record<string, SchedulerFlag>> = {
 
 /** Reads the scheduler of a virtual server and its flags. */
 function readScheduler(block: BoundDirective, log: ReadingLog) {
-  const scheduler = log.last(block, schedulerKeywords, 'wlc', readSchedulerName);
+  const scheduler = log.readLastSetting(block, schedulerKeywords, 'wlc', readSchedulerName);
   const set = new Set<SchedulerFlag>();
   let current = '';
   for (const line of childrenNamed(block, ...schedulerKeywords, ...Object.keys(flags), 'hashed')) {
     const keyword = line.directive.words[0].value;
     const flag = flags[keyword];
-    if (schedulerKeywords.includes(keyword)) current = usedValue(readSchedulerName(line)) ?? current;
+    if (schedulerKeywords.includes(keyword)) current = effectiveValueOf(readSchedulerName(line)) ?? current;
     else if (flag && (keyword.startsWith('flag') || keyword.startsWith(`${current}-`))) set.add(flag);
-    else if (keyword === 'hashed') log.ignore(line, 'Keepalived knows this flag but ignores it.');
+    else if (keyword === 'hashed') log.markIgnored(line, 'Keepalived knows this flag but ignores it.');
     else {
       const named = keyword.slice(0, 2);
-      log.say(line, keepalivedFindings.orderDependent, {
-        fate: `${keyword} has an effect only after lb_algo ${named}.`,
+      log.reportLine(line, keepalivedFindings.orderDependent, {
+        ignoredBecause: `${keyword} has an effect only after lb_algo ${named}.`,
         summary: `${keyword} is ignored: there is no lb_algo ${named} before it`,
         detail: 'The flag belongs to one scheduler, which must be named first. Keepalived ignores the line.',
         help: `put it after lb_algo ${named}, or delete it`,
@@ -461,7 +473,7 @@ export type VirtualServer = NonNullable<ReturnType<typeof readVirtualServer>>;
 /** Reads a virtual server and resolves conflicts between its settings. Returns undefined if Keepalived drops it. */
 export function readVirtualServer(block: BoundDirective, context: ServerContext) {
   const { log } = context;
-  const given = readLines(block, context);
+  const given = readVirtualServerLines(block, context);
   if (!given) return undefined;
   const { withoutMethod: _, family, ...same } = given;
   const { service } = given;
@@ -471,26 +483,29 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   if (given.realServers.length === 0) return dropVirtualServer(block, 'it has no real server', log);
   /** The address families of the service. A mixed group has both, and the list is empty if the family is unknown. */
   const families: readonly Family[] = family ? [family] : ofGroup;
-  const settling = new Settling(given, log);
-  const realServers = settling.withoutTwins();
-  const forwarding = given.forwarding ?? settling.missingMethod(realServers);
-  const protocol = settling.protocol();
-  const quorum = settling.quorum(realServers);
+  const settling = new VirtualServerResolver(given, log);
+  const realServers = settling.removeDuplicateRealServers();
+  const forwarding = given.forwarding ?? settling.resolveDefaultForwarding(realServers);
+  const protocol = settling.resolveProtocol();
+  const quorum = settling.resolveQuorum(realServers);
   return {
     ...same,
     families,
     /** The protocol of the service. It is undefined for a firewall mark, which matches every protocol. */
     protocol,
-    scheduler: settling.scheduler(),
-    onePacket: settling.onePacket(protocol),
+    scheduler: settling.resolveScheduler(),
+    onePacket: settling.resolveOnePacketScheduling(protocol),
     /** The default forwarding method of the servers. It may be undefined if every server has its own. */
     forwarding,
-    persistenceTimeoutS: settling.persistence(),
-    haSuspend: settling.haSuspend(),
+    persistenceTimeoutS: settling.resolvePersistenceTimeout(),
+    haSuspend: settling.resolveHaSuspend(),
     quorum,
-    hysteresis: settling.hysteresis(quorum),
-    sorryServer: settling.sorryServer(forwarding ?? forwardingDefault, realServers),
-    realServers: realServers.map((server) => ({ ...server, port: settling.port(server, server.directive) })),
+    hysteresis: settling.resolveHysteresis(quorum),
+    sorryServer: settling.resolveSorryServer(forwarding ?? forwardingDefault, realServers),
+    realServers: realServers.map((server) => ({
+      ...server,
+      port: settling.resolveServerPort(server, server.directive),
+    })),
   };
 }
 
@@ -503,7 +518,7 @@ function portsOf(service: Service): number[] {
 const serverKey = ({ address, port }: ServerAddress) => `${addressKey(address)} ${port}`;
 
 /** Applies Keepalived's defaults and corrections to the settings of a virtual server, and reports each change. */
-class Settling {
+class VirtualServerResolver {
   private readonly given: GivenVirtualServer;
   private readonly log: ReadingLog;
 
@@ -512,56 +527,70 @@ class Settling {
     this.log = log;
   }
 
-  protocol(): Protocol | undefined {
+  resolveProtocol(): Protocol | undefined {
     const { value, from } = this.given.protocol;
     if (portsOf(this.given.service).length > 0)
-      return value ?? this.missing('protocol', 'UDP', 'add: protocol TCP');
-    const fate = 'A firewall mark matches every protocol.';
-    if (from) this.changed(from, 'protocol has no effect with a firewall mark', 'delete the line', fate);
+      return value ?? this.reportMissingSetting('protocol', 'UDP', 'add: protocol TCP');
+    const ignoredBecause = 'A firewall mark matches every protocol.';
+    if (from)
+      this.reportChangedSetting(
+        from,
+        'protocol has no effect with a firewall mark',
+        'delete the line',
+        ignoredBecause,
+      );
     return undefined;
   }
 
-  scheduler(): string {
+  resolveScheduler(): string {
     const { value, from } = this.given.scheduler;
-    return from ? value : this.missing('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant');
+    return from
+      ? value
+      : this.reportMissingSetting('lb_algo', value, 'add: lb_algo wlc, or the scheduler that was meant');
   }
 
-  onePacket(protocol: Protocol | undefined): boolean {
+  resolveOnePacketScheduling(protocol: Protocol | undefined): boolean {
     const { onePacket } = this.given;
     if (!onePacket || protocol === undefined || protocol === 'UDP') return onePacket !== undefined;
-    const fate = 'One-packet scheduling is for UDP.';
-    this.changed(onePacket, 'ops has no effect without UDP', 'delete the line', fate);
+    const ignoredBecause = 'One-packet scheduling is for UDP.';
+    this.reportChangedSetting(onePacket, 'ops has no effect without UDP', 'delete the line', ignoredBecause);
     return false;
   }
 
-  persistence(): number {
+  resolvePersistenceTimeout(): number {
     const { service, persistenceTimeoutS } = this.given;
     if (persistenceTimeoutS > 0 || !portsOf(service).includes(0)) return persistenceTimeoutS;
     const why = ', since it has no port';
-    return this.missing('persistence_timeout', persistenceDefaultS, 'give it a port', why);
+    return this.reportMissingSetting('persistence_timeout', persistenceDefaultS, 'give it a port', why);
   }
 
-  haSuspend(): boolean {
+  resolveHaSuspend(): boolean {
     const { service, haSuspend } = this.given;
     const hasMark =
       (service.kind === 'fwmark' && service.mark > 0) ||
       (service.kind === 'group' && service.group.marks.length > 0);
     if (!haSuspend || !hasMark) return haSuspend !== undefined;
-    const fate = 'A service with a firewall mark has no address whose presence Keepalived could check.';
-    this.changed(haSuspend, 'ha_suspend has no effect with a firewall mark', 'delete the line', fate);
+    const ignoredBecause =
+      'A service with a firewall mark has no address whose presence Keepalived could check.';
+    this.reportChangedSetting(
+      haSuspend,
+      'ha_suspend has no effect with a firewall mark',
+      'delete the line',
+      ignoredBecause,
+    );
     return false;
   }
 
   /** Returns the real servers without duplicates. Keepalived keeps the first server with a given address and port. */
-  withoutTwins(): RealServer[] {
+  removeDuplicateRealServers(): RealServer[] {
     const seen = new Map<string, RealServer>();
     for (const server of this.given.realServers) {
       const key = serverKey(server);
       const twin = seen.get(key);
       if (!twin) seen.set(key, server);
       else
-        this.log.say(server.directive, keepalivedFindings.serverSkipped, {
-          fate: 'The same real server is already listed.',
+        this.log.reportLine(server.directive, keepalivedFindings.serverSkipped, {
+          ignoredBecause: 'The same real server is already listed.',
           summary: `this real_server is ignored: ${server.address.text} ${server.port} is already listed`,
           detail: 'Keepalived logs a message and removes the second one, with its checkers.',
           notes: [{ text: 'the first one is here', at: twin.directive.directive.span }],
@@ -572,48 +601,48 @@ class Settling {
   }
 
   /** Returns the default forwarding method and warns about it, or undefined if every server has a method. */
-  missingMethod(realServers: readonly RealServer[]): Forwarding | undefined {
+  resolveDefaultForwarding(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
     if (!isNeeded && (!sorryServer || sorryServer.forwarding)) return undefined;
-    this.missing('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
+    this.reportMissingSetting('lb_kind', 'NAT', 'add: lb_kind NAT, or the method that was meant');
     return forwardingDefault;
   }
 
   /** Completes the sorry server. If it is also a real server, it gets that server's inhibit_on_failure. */
-  sorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
+  resolveSorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: given } = this.given;
     if (!given) return undefined;
     const { from } = given;
     const sorry = { ...given, forwarding: given.forwarding ?? forwarding };
     const { inhibitOnFailure } = realServers.find((real) => serverKey(real) === serverKey(sorry)) ?? sorry;
     if (inhibitOnFailure !== sorry.inhibitOnFailure)
-      this.changed(
+      this.reportChangedSetting(
         from,
         `the sorry server is also a real server, and gets its setting: inhibit_on_failure is ${inhibitOnFailure ? 'on' : 'off'}`,
         'give both the same setting',
       );
-    return { ...sorry, inhibitOnFailure, port: this.port(sorry, from) };
+    return { ...sorry, inhibitOnFailure, port: this.resolveServerPort(sorry, from) };
   }
 
-  quorum(realServers: readonly RealServer[]): number {
+  resolveQuorum(realServers: readonly RealServer[]): number {
     const { value, from = this.given.directive } = this.given.quorum;
     const sum = realServers.reduce((total, { weight }) => total + weight, 0) % 2 ** 32;
     if (value <= sum) return value;
     const summary = `quorum ${value} is higher than the sum of the weights: Keepalived uses ${sum}`;
-    this.changed(from, summary, 'give a quorum that the real servers can reach');
+    this.reportChangedSetting(from, summary, 'give a quorum that the real servers can reach');
     return sum;
   }
 
   /**
    * Returns the hysteresis, limited to less than the quorum. With quorum 0, Keepalived's unsigned number wraps around.
    */
-  hysteresis(quorum: number): number {
+  resolveHysteresis(quorum: number): number {
     const { value: given, from } = this.given.hysteresis;
     if (given < quorum) return given;
     const value = (quorum - 1) >>> 0;
     const summary = `hysteresis ${given} is not below the quorum of ${quorum}: Keepalived uses ${value}`;
-    if (from) this.changed(from, summary, 'give a hysteresis below the quorum');
+    if (from) this.reportChangedSetting(from, summary, 'give a hysteresis below the quorum');
     return value;
   }
 
@@ -622,7 +651,7 @@ class Settling {
    * the port of the service, or 0 if the service is a firewall mark. If the service is a group, the port stays
    * unchanged.
    */
-  port(
+  resolveServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,
     line: BoundDirective,
   ): number {
@@ -632,7 +661,7 @@ class Settling {
     const isReal = line.directive.words[0].value === 'real_server';
     if (forwarding.method === 'NAT') return isReal && port === 0 ? common : port;
     if (port !== common && port !== 0) {
-      this.log.say(line, keepalivedFindings.serverChanged, {
+      this.log.reportLine(line, keepalivedFindings.serverChanged, {
         summary: `port ${port} of ${address.text} is ${common === 0 ? 'cleared' : `reset to ${common}`}`,
         detail: `With ${forwarding.method} forwarding, packets keep their port. Keepalived logs a message and uses the port of the virtual server.`,
         help: 'give it the port of the virtual server, or use NAT',
@@ -641,13 +670,23 @@ class Settling {
     return common;
   }
 
-  private changed(from: BoundDirective, summary: string, help: string, fate?: string): void {
+  private reportChangedSetting(
+    from: BoundDirective,
+    summary: string,
+    help: string,
+    ignoredBecause?: string,
+  ): void {
     const detail = 'Keepalived logs a message and continues.';
-    this.log.say(from, keepalivedFindings.serverChanged, { summary, detail, help, ...(fate && { fate }) });
+    this.log.reportLine(from, keepalivedFindings.serverChanged, {
+      summary,
+      detail,
+      help,
+      ...(ignoredBecause && { ignoredBecause }),
+    });
   }
 
   /** Warns that a setting is missing, and returns the default that Keepalived uses. */
-  private missing<const T>(keyword: string, value: T, help: string, why = ''): T {
+  private reportMissingSetting<const T>(keyword: string, value: T, help: string, why = ''): T {
     const { service, directive } = this.given;
     const name =
       service.kind === 'group'
@@ -655,7 +694,7 @@ class Settling {
         : service.kind === 'fwmark'
           ? `fwmark ${service.mark}`
           : `${service.address.text} ${service.port}`;
-    this.log.say(directive, keepalivedFindings.serverDefault, {
+    this.log.reportLine(directive, keepalivedFindings.serverDefault, {
       summary: `virtual_server ${name} has no ${keyword}: Keepalived uses ${value}${why}`,
       detail: 'Keepalived logs the missing setting.',
       help,

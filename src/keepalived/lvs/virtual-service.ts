@@ -1,15 +1,15 @@
 import { keepalivedFindings } from '../findings.ts';
 import type { TrackedFile } from '../tracking/tracked-objects.ts';
 import type { ScriptUser } from '../tracking/vrrp-script.ts';
-import { fateWithoutWord, missingWord } from '../words/bind.ts';
+import { describeMissingValueEffect, reportMissingValue } from '../words/bind.ts';
 import { argumentOf, type BoundDirective } from '../words/bound-directive.ts';
 import {
   bitsOf,
   type Family,
   formatIpAddress,
   type IpAddress,
-  parseBareAddress,
-  readMark,
+  parseAddressIgnoringSuffix,
+  readFirewallMark,
   readServerAddress,
 } from '../words/ip-address.ts';
 import type { ReadingLog } from '../words/reading-log.ts';
@@ -65,21 +65,21 @@ export type VirtualServerGroup = NonNullable<ReturnType<typeof readVirtualServer
 /** Reads a virtual_server_group block. Returns undefined if Keepalived removes the group. */
 export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
-  const ranges: Exclude<ReturnType<typeof readRange>, string>[] = [];
-  const marks: Exclude<ReturnType<typeof readGroupMark>, string>[] = [];
+  const ranges: Exclude<ReturnType<typeof readAddressRange>, string>[] = [];
+  const marks: Exclude<ReturnType<typeof readGroupFirewallMark>, string>[] = [];
   for (const entry of block.children) {
     if (entry.kind !== 'entry' || entry.verdict) continue;
     const { words } = entry.directive;
     const isMark = words[0].value === 'fwmark';
     if (isMark && words.length === 1) {
-      log.ignore(entry, fateWithoutWord(log.release));
-      log.add(missingWord(entry.directive, 'fwmark', log.release));
+      log.markIgnored(entry, describeMissingValueEffect(log.release));
+      log.addDiagnostic(reportMissingValue(entry.directive, 'fwmark', log.release));
       continue;
     }
-    const read = isMark ? readGroupMark(entry) : readRange(entry);
+    const read = isMark ? readGroupFirewallMark(entry) : readAddressRange(entry);
     if (typeof read === 'string') {
-      log.say(entry, keepalivedFindings.groupEntryDropped, {
-        fate: `Keepalived ignores the entry: ${read}.`,
+      log.reportLine(entry, keepalivedFindings.groupEntryDropped, {
+        ignoredBecause: `Keepalived ignores the entry: ${read}.`,
         summary: `an entry of virtual_server_group ${name} is ignored: ${read}`,
         detail: 'Keepalived logs a message and continues with the others.',
         help: 'write ADDRESS [PORT], FIRST-LAST [PORT], NETWORK/LENGTH [PORT] or fwmark NUMBER [inet|inet6]',
@@ -95,8 +95,8 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   else if (families.length > 1 && all.includes(undefined))
     problem = 'it has IPv4, IPv6 and a firewall mark without a family';
   if (problem === undefined) return { name, directive: block, ranges, marks, families };
-  log.say(block, keepalivedFindings.groupEntryDropped, {
-    fate: `Keepalived removes the group: ${problem}.`,
+  log.reportLine(block, keepalivedFindings.groupEntryDropped, {
+    ignoredBecause: `Keepalived removes the group: ${problem}.`,
     summary: `virtual_server_group ${name} is removed: ${problem}`,
     detail: 'Keepalived logs a message, and ignores each virtual server of the group.',
     help: 'give it addresses, ranges or firewall marks of one family',
@@ -104,9 +104,9 @@ export function readVirtualServerGroup(block: BoundDirective, log: ReadingLog) {
   return undefined;
 }
 
-function readGroupMark(from: BoundDirective) {
+function readGroupFirewallMark(from: BoundDirective) {
   const [, number = '', word] = from.directive.words.map(({ value }) => value);
-  const mark = readMark(number);
+  const mark = readFirewallMark(number);
   if (mark === undefined) return `'${number}' is not a firewall mark`;
   if (word !== undefined && word !== 'inet' && word !== 'inet6') return `'${word}' is neither inet nor inet6`;
   /** The address family of the mark. If it is undefined, the real servers decide the family. */
@@ -115,33 +115,33 @@ function readGroupMark(from: BoundDirective) {
 }
 
 /** Reads a group entry as a range of addresses with one port. Port 0 means every port. */
-function readRange(from: BoundDirective) {
+function readAddressRange(from: BoundDirective) {
   const [text = '', portText] = from.directive.words.map(({ value }) => value);
   const start = readServerAddress(text, portText);
   if (!start) return `'${[text, portText].join(' ').trim()}' is not an address with a port`;
   const { address: first, port } = start;
-  const last = text.includes('/') ? endOfNetwork(text, first) : endOfRange(text, first);
+  const last = text.includes('/') ? lastAddressOfNetwork(text, first) : lastAddressOfRange(text, first);
   return typeof last === 'string' ? last : { first, last, port, from };
 }
 
-function endOfNetwork(text: string, first: IpAddress): IpAddress | string {
+function lastAddressOfNetwork(text: string, first: IpAddress): IpAddress | string {
   const length = text.slice(text.indexOf('/') + 1);
   const bits = bitsOf(first.family);
   const isLength = /^\+?\d+$/.test(length) && Number(length) > 0 && Number(length) <= bits;
   if (!isLength) return `'${length}' is not a prefix length`;
   const mask = (1n << BigInt(bits - Number(length))) - 1n;
   if ((first.value & mask) !== 0n) return `${text} is an address within its network, not the network`;
-  return withValue(first, first.value | mask);
+  return createAddressInSameFamily(first, first.value | mask);
 }
 
 /** Returns the last address of a range such as `10.0.0.5-10.0.0.9`, `10.0.0.5-9` or `fd00::5-9`, or an error text. */
-function endOfRange(text: string, first: IpAddress): IpAddress | string {
+function lastAddressOfRange(text: string, first: IpAddress): IpAddress | string {
   const dash = text.indexOf('-');
   if (dash < 0) return first;
   const end = text.slice(dash + 1);
   const { family } = first;
   if (end.includes(family === 'ipv4' ? '.' : ':')) {
-    const last = parseBareAddress(end);
+    const last = parseAddressIgnoringSuffix(end);
     if (last?.family !== family) return `'${end}' is not an ${family === 'ipv4' ? 'IPv4' : 'IPv6'} address`;
     return last.value < first.value ? `${end} is before the first address` : last;
   }
@@ -150,9 +150,9 @@ function endOfRange(text: string, first: IpAddress): IpAddress | string {
   if (number > limit) return `'${end}' is too large`;
   const mask = BigInt(limit);
   if ((first.value & mask) >= BigInt(number)) return `'${end}' is before the first address`;
-  return withValue(first, (first.value & ~mask) | BigInt(number));
+  return createAddressInSameFamily(first, (first.value & ~mask) | BigInt(number));
 }
 
-function withValue({ family }: IpAddress, value: bigint): IpAddress {
+function createAddressInSameFamily({ family }: IpAddress, value: bigint): IpAddress {
   return { family, value, text: formatIpAddress(family, value) };
 }

@@ -2,7 +2,13 @@ import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
 import type { NodeText } from '../../../grammar/reader/read-node.ts';
 import { type Diagnostic, report, type Span, spanBetween } from '../../../grammar/source/diagnostic.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import { type BoundDirective, indentOf, sourceText, stretch, walkBound } from '../words/bound-directive.ts';
+import {
+  type BoundDirective,
+  getSourceOfWords,
+  indentOf,
+  sourceTextOf,
+  walkBound,
+} from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
 /** Git's conflict markers and their descriptions. The second appears only with merge.conflictStyle diff3. */
@@ -19,23 +25,25 @@ interface Mark {
   readonly at: Span;
 }
 
-function markOf({ directive }: BoundDirective): Mark | undefined {
+function parseConflictMarker({ directive }: BoundDirective): Mark | undefined {
   const [{ value, quoted }] = directive.words;
   const text = quoted ? undefined : marks.get(value);
   return text === undefined ? undefined : { sign: value, text, at: directive.span };
 }
 
 /** Reports each merge conflict once, from its first marker to its last. A line of = alone is not a conflict. */
-export function mergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
+export function findMergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
   const conflicts: [Mark, ...Mark[]][] = [];
-  for (const mark of [...walkBound(directives)].flatMap((bound) => markOf(bound) ?? [])) {
+  for (const mark of [...walkBound(directives)].flatMap((bound) => parseConflictMarker(bound) ?? [])) {
     if (mark.sign === '<<<<<<<' || conflicts.length === 0) conflicts.push([mark]);
     else conflicts.at(-1)?.push(mark);
   }
-  return conflicts.filter((conflict) => conflict.some(({ sign }) => /[<>]/.test(sign))).map(conflictMessage);
+  return conflicts
+    .filter((conflict) => conflict.some(({ sign }) => /[<>]/.test(sign)))
+    .map(reportMergeConflict);
 }
 
-function conflictMessage([first, ...others]: readonly [Mark, ...Mark[]]): Diagnostic {
+function reportMergeConflict([first, ...others]: readonly [Mark, ...Mark[]]): Diagnostic {
   const last = others.at(-1) ?? first;
   return report(mistakeFindings.mergeConflict, {
     summary: `an unfinished merge: both versions of lines ${first.at.line} to ${last.at.line} are read`,
@@ -48,18 +56,18 @@ function conflictMessage([first, ...others]: readonly [Mark, ...Mark[]]): Diagno
 }
 
 /** Reports quotes, punctuation and characters that do not belong in keepalived.conf, at most one per line. */
-export function foreignSigns(directives: readonly BoundDirective[]): Diagnostic[] {
+export function findInvalidCharacters(directives: readonly BoundDirective[]): Diagnostic[] {
   return [...walkBound(directives)].flatMap((bound) =>
-    markOf(bound)
+    parseConflictMarker(bound)
       ? []
-      : (typographicQuotes(bound) ??
-        hiddenSign(bound) ??
-        singleQuotes(bound) ??
-        commentSign(bound) ??
-        equalsSign(bound) ??
-        commas(bound) ??
-        lastSign(bound) ??
-        listDash(bound) ??
+      : (checkTypographicQuotes(bound) ??
+        checkHiddenCharacters(bound) ??
+        checkSingleQuotes(bound) ??
+        checkCStyleComment(bound) ??
+        checkEqualsSign(bound) ??
+        checkCommas(bound) ??
+        checkTrailingSemicolon(bound) ??
+        checkLeadingDash(bound) ??
         []),
   );
 }
@@ -67,12 +75,12 @@ export function foreignSigns(directives: readonly BoundDirective[]): Diagnostic[
 const openers = /^[“”„‟«‘’‚‛]/;
 const closers = /[“”‟»‘’‛];?$/;
 
-function typographicQuotes({ directive }: BoundDirective): Diagnostic | undefined {
+function checkTypographicQuotes({ directive }: BoundDirective): Diagnostic | undefined {
   const { words } = directive;
   const first = words.findIndex(({ value, quoted }) => !quoted && openers.test(value));
   if (first < 0) return undefined;
   const closer = words.findLastIndex(({ value }, index) => index >= first && closers.test(value));
-  const found = stretch(directive, first, closer < 0 ? first : closer);
+  const found = getSourceOfWords(directive, first, closer < 0 ? first : closer);
   const inner = found?.text.replace(openers, '').replace(closers, '');
   const isSure = closer >= 0 && inner !== undefined && !/["“”„‟«»]/.test(inner);
   const sign = words[first]?.value.slice(0, 1) ?? '';
@@ -86,22 +94,25 @@ function typographicQuotes({ directive }: BoundDirective): Diagnostic | undefine
   });
 }
 
-function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
+function checkHiddenCharacters(bound: BoundDirective): Diagnostic | undefined {
   const isScript = bound.kind === 'keyword' && bound.spec?.type === 'script';
   for (const [index, word] of bound.directive.words.entries()) {
-    const found = word.quoted && !isScript ? undefined : hiddenCharacters(word.value);
+    const found = word.quoted && !isScript ? undefined : detectHiddenCharacters(word.value);
     // A byte order mark at the start of the file is reported by another message.
     const isMark = word.span.line === 1 && word.span.column === 1 && word.value.startsWith('\uFEFF');
     if (!found || isMark) continue;
-    const run = word.quoted ? undefined : hiddenRun(bound.directive, index);
-    const { meant } = (run && hiddenCharacters(run.text)) ?? found;
+    const run = word.quoted ? undefined : findWordsWithHiddenCharacters(bound.directive, index);
+    const { meant } = (run && detectHiddenCharacters(run.text)) ?? found;
     const text = index === 0 ? meant.replace(/^([\w-]+)[:=](?=.)/, '$1 ') : meant;
     return report(mistakeFindings.hiddenCharacter, {
       summary: `'${word.value}' contains ${found.name}`,
       detail: 'Keepalived treats this character as part of the word. It does not separate words.',
       at: word.span,
       help: 'type the word again',
-      suggestion: { at: run?.at ?? word.span, text: sourceText(word) && (word.quoted ? `"${text}"` : text) },
+      suggestion: {
+        at: run?.at ?? word.span,
+        text: sourceTextOf(word) && (word.quoted ? `"${text}"` : text),
+      },
     });
   }
   return undefined;
@@ -111,13 +122,13 @@ function hiddenSign(bound: BoundDirective): Diagnostic | undefined {
  * Returns the consecutive words with hidden characters that start at `first`. Indentation that was copied from a web
  * page can form several such words.
  */
-function hiddenRun(directive: Directive, first: number) {
-  const isPlain = ({ value, quoted }: Word) => quoted || hiddenCharacters(value) === undefined;
+function findWordsWithHiddenCharacters(directive: Directive, first: number) {
+  const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
   const behind = directive.words.findIndex((word, index) => index > first && isPlain(word));
-  return stretch(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
+  return getSourceOfWords(directive, first, (behind < 0 ? directive.words.length : behind) - 1);
 }
 
-function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+function checkSingleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
   const { words } = directive;
   if (kind === 'keyword' && (!spec || spec.type === 'script')) return undefined;
   const first = words.findIndex(({ value, quoted }) => !quoted && value.startsWith("'"));
@@ -125,7 +136,7 @@ function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | u
   const closer = words.findIndex(
     ({ value }, index) => index >= first && /.'$/.test(index === first ? value : `.${value}`),
   );
-  const found = stretch(directive, first, closer < 0 ? first : closer);
+  const found = getSourceOfWords(directive, first, closer < 0 ? first : closer);
   const inner = found?.text.slice(1, -1) ?? '';
   const isSure = found !== undefined && closer >= 0 && !/['"]/.test(inner);
   const text = /^[^\s#!{}]+$/.test(inner) ? inner : `"${inner}"`;
@@ -139,12 +150,12 @@ function singleQuotes({ kind, spec, directive }: BoundDirective): Diagnostic | u
   });
 }
 
-function commentSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+function checkCStyleComment({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const index = directive.words.findIndex(({ value, quoted }) => !quoted && /^\/[/*]/.test(value));
   const word = directive.words[index];
   // After the value of a keyword, `//` is only an extra word, which Keepalived ignores.
   if (!word || (kind === 'keyword' && (index > 0 || !verdict))) return undefined;
-  return punctuation(
+  return reportInvalidPunctuation(
     word.span,
     `${word.value.slice(0, 2)} does not start a comment`,
     'a comment starts with # or !',
@@ -152,7 +163,7 @@ function commentSign({ kind, verdict, directive }: BoundDirective): Diagnostic |
   );
 }
 
-function equalsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
+function checkEqualsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | undefined {
   const [head, second, third] = directive.words;
   if (kind === 'entry') return undefined;
   const help = 'write the keyword, a space and the value';
@@ -164,33 +175,38 @@ function equalsSign({ kind, verdict, directive }: BoundDirective): Diagnostic | 
     const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
     const sign = head.value[glued[1]?.length ?? 0] ?? '=';
     const isSecret = /pass/i.test(glued[1] ?? '') && rest !== '';
-    return punctuation(head.span, `'${sign}' is part of the word here`, help, isSecret ? undefined : text);
+    return reportInvalidPunctuation(
+      head.span,
+      `'${sign}' is part of the word here`,
+      help,
+      isSecret ? undefined : text,
+    );
   }
   if (!second?.value.startsWith('=') || second.quoted) return undefined;
-  const value = second.value === '=' ? third && sourceText(third) : second.value.slice(1);
+  const value = second.value === '=' ? third && sourceTextOf(third) : second.value.slice(1);
   const end = second.value === '=' && third ? third : second;
   const at = second.span.line === end.span.endLine ? spanBetween(second.span, end.span) : second.span;
-  return punctuation(at, `Keepalived reads '=' as the value of ${head.value}`, help, value);
+  return reportInvalidPunctuation(at, `Keepalived reads '=' as the value of ${head.value}`, help, value);
 }
 
-function commas({ kind, directive }: BoundDirective): Diagnostic | undefined {
+function checkCommas({ kind, directive }: BoundDirective): Diagnostic | undefined {
   const { words } = directive;
   if (!words.some(({ value, quoted }) => !quoted && value.includes(','))) return undefined;
   const last = words.length - 1;
   if (kind === 'keyword') {
     const word = words[last];
     if (!word || word.quoted || !/[^,],$/.test(word.value) || last === 0) return undefined;
-    return punctuation(
+    return reportInvalidPunctuation(
       word.span,
       `the comma is part of '${word.value}'`,
       'remove the comma',
       word.value.slice(0, -1),
     );
   }
-  const found = stretch(directive, 0, last);
+  const found = getSourceOfWords(directive, 0, last);
   const parts = (found?.text ?? '').split(',').flatMap((part) => part.trim() || []);
   const at = found?.at ?? directive.span;
-  return punctuation(
+  return reportInvalidPunctuation(
     at,
     parts.length > 1 ? 'commas do not separate entries' : `the comma is part of '${words[last]?.value}'`,
     parts.length > 1 ? 'write each entry on a line of its own' : 'remove the comma',
@@ -198,30 +214,40 @@ function commas({ kind, directive }: BoundDirective): Diagnostic | undefined {
   );
 }
 
-function lastSign({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
+function checkTrailingSemicolon({ kind, spec, directive }: BoundDirective): Diagnostic | undefined {
   const word = directive.words.at(-1);
   if (!word || word.quoted || !word.value.endsWith(';')) return undefined;
   const isAlone = word.value === ';' && directive.words.length > 1;
   // A separate `;` after a value is harmless, and a `;` in a shell command is reported by another message.
   if (kind === 'keyword' && (spec?.type === 'script' ? directive.words.length === 2 : isAlone))
     return undefined;
-  return punctuation(
+  return reportInvalidPunctuation(
     word.span,
     word.value === ';' ? "';' has no meaning here" : `the ; is part of '${word.value}'`,
     'remove it',
-    sourceText(word) === undefined ? undefined : word.value.replace(/;+$/, ''),
+    sourceTextOf(word) === undefined ? undefined : word.value.replace(/;+$/, ''),
   );
 }
 
-function listDash({ kind, directive }: BoundDirective): Diagnostic | undefined {
+function checkLeadingDash({ kind, directive }: BoundDirective): Diagnostic | undefined {
   const [head, second] = directive.words;
   if (kind !== 'entry' || head.value !== '-' || !second) return undefined;
-  const found = stretch(directive, 0, directive.words.length - 1);
+  const found = getSourceOfWords(directive, 0, directive.words.length - 1);
   const text = found?.text.replace(/^-[ \t]+/, '');
-  return punctuation(found?.at ?? head.span, "Keepalived reads '-' as the entry", 'remove the dash', text);
+  return reportInvalidPunctuation(
+    found?.at ?? head.span,
+    "Keepalived reads '-' as the entry",
+    'remove the dash',
+    text,
+  );
 }
 
-function punctuation(at: Span, summary: string, help: string, text: string | undefined): Diagnostic {
+function reportInvalidPunctuation(
+  at: Span,
+  summary: string,
+  help: string,
+  text: string | undefined,
+): Diagnostic {
   const detail = 'Keepalived treats this punctuation as part of the word.';
   return report(mistakeFindings.foreignPunctuation, { summary, detail, at, help, suggestion: { at, text } });
 }
@@ -243,7 +269,7 @@ const names: Readonly<Record<string, string>> = {
 /**
  * Returns the name of the first hidden character in a word, and the corrected word. Returns undefined if there is none.
  */
-function hiddenCharacters(word: string): { name: string; meant: string } | undefined {
+function detectHiddenCharacters(word: string): { name: string; meant: string } | undefined {
   const seen = word.replace(blanks, ' ').replace(invisible, '');
   const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
   // Full-width characters are normal in Chinese and Japanese names, so only otherwise ASCII words are corrected.
@@ -275,7 +301,7 @@ export function notAConfiguration(
   isWhole: boolean,
 ): Diagnostic | undefined {
   const lines = [...sources].flatMap(([file, text]) =>
-    mayBeOther.test(text)
+    mayBeTemplateOrCopy.test(text)
       ? text.split('\n').map((content, index) => ({ file, line: index + 1, content }))
       : [],
   );
@@ -291,20 +317,20 @@ export function notAConfiguration(
   };
   for (const [language, sign] of languages) {
     const found = find(sign);
-    if (found) return template(found, language, node);
+    if (found) return reportUnrenderedTemplate(found, language, node);
   }
   const hasOwn = !isWhole || [...sources.values()].some((text) => ownDefinition.test(text));
   const ofEnvironment = hasOwn ? undefined : find(variable);
-  if (ofEnvironment) return template(ofEnvironment, ofShell, node);
+  if (ofEnvironment) return reportUnrenderedTemplate(ofEnvironment, shellTemplateLanguage, node);
   const copied = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
     ? undefined
     : find(copiedSign);
-  return copied && copy(copied, node);
+  return copied && reportCopiedLinePrefixes(copied, node);
 }
 
-const ofShell = 'envsubst or a shell';
+const shellTemplateLanguage = 'envsubst or a shell';
 
-const mayBeOther = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
+const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
  * Matches the start of a line before template syntax, which must be outside comments and quotes. Lines with a command,
@@ -336,12 +362,12 @@ const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 /** Matches a prefix that copying has put before vrrp_instance: a line number, +, >, a vertical bar or a file name. */
 const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
 
-function template({ at }: Found, language: string, node: string): Diagnostic {
+function reportUnrenderedTemplate({ at }: Found, language: string, node: string): Diagnostic {
   const { file } = at;
   const rendered = `/tmp/${node}.conf`;
   const commands: Readonly<Record<string, string>> = {
     Jinja: `ansible ${quoteText(node)} -c local -m template -a ${quoteText(`src=${file} dest=${rendered}`)}`,
-    [ofShell]: `envsubst < ${quoteText(file)} > ${quoteText(rendered)}, with its variables in the environment`,
+    [shellTemplateLanguage]: `envsubst < ${quoteText(file)} > ${quoteText(rendered)}, with its variables in the environment`,
   };
   const command = commands[language];
   return report(mistakeFindings.template, {
@@ -352,7 +378,7 @@ function template({ at }: Found, language: string, node: string): Diagnostic {
   });
 }
 
-function copy({ text, at }: Found, node: string): Diagnostic {
+function reportCopiedLinePrefixes({ text, at }: Found, node: string): Diagnostic {
   const sign = text.trim();
   return report(mistakeFindings.copiedText, {
     summary: `${at.file} is a copy with ${/^\d+\W?$/.test(sign) ? 'line numbers' : `'${sign}' before its lines`}`,

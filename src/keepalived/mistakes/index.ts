@@ -2,37 +2,50 @@ import type { ConfigurationAst } from '../../../grammar/ast/nodes.ts';
 import { type Diagnostic, findingsPerStage, report } from '../../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration, SyncGroup } from '../node-configuration.ts';
 import { mistakeFindings } from './findings.ts';
-import { foreignSigns, mergeConflicts } from './foreign-text.ts';
-import { addressMistakes, instanceMistakes, passwordMistakes, secondNodes } from './instances.ts';
-import { findLostCheckers } from './lost-checkers.ts';
-import { scriptAccount, scriptMistakes, trackingMistakes, untrackedScripts } from './scripts.ts';
+import { findInvalidCharacters, findMergeConflicts } from './foreign-text.ts';
+import {
+  findAddressMistakes,
+  findConcatenatedNodeFiles,
+  findInstanceMistakes,
+  findPasswordMistakes,
+} from './instances.ts';
+import { findIgnoredHealthChecks } from './lost-checkers.ts';
+import {
+  checkScriptAccount,
+  findScriptMistakes,
+  findTrackingMistakes,
+  findUntrackedScripts,
+} from './scripts.ts';
 
 /**
  * Finds common mistakes, and reports for each what Keepalived does and what was probably intended. `written` is the
  * syntax tree with unmasked passwords. No message contains a password.
  */
-export function mistakesIn(written: ConfigurationAst, configuration: NodeConfiguration): Diagnostic[] {
+export function findCommonMistakes(
+  written: ConfigurationAst,
+  configuration: NodeConfiguration,
+): Diagnostic[] {
   const { directives, instances, syncGroups, release } = configuration;
-  const idle = new Set(untrackedScripts(configuration).map(({ directive }) => directive));
+  const idle = new Set(findUntrackedScripts(configuration).map(({ directive }) => directive));
   const inUse = directives.filter((block) => !idle.has(block));
   const names = new Set(instances.map(({ name }) => name));
   const found = [
-    mergeConflicts(directives),
-    foreignSigns(directives),
-    secondNodes(directives),
-    passwordMistakes(written),
-    scriptMistakes(inUse, release),
-    scriptAccount(configuration, idle),
-    trackingMistakes(directives),
-    findLostCheckers(directives),
-    addressMistakes(directives),
-    ...instances.map(instanceMistakes),
-    ...syncGroups.map((group) => onlyMember(group, names)),
+    findMergeConflicts(directives),
+    findInvalidCharacters(directives),
+    findConcatenatedNodeFiles(directives),
+    findPasswordMistakes(written),
+    findScriptMistakes(inUse, release),
+    checkScriptAccount(configuration, idle),
+    findTrackingMistakes(directives),
+    findIgnoredHealthChecks(directives),
+    findAddressMistakes(directives),
+    ...instances.map(findInstanceMistakes),
+    ...syncGroups.map((group) => checkSingleMemberGroup(group, names)),
   ];
   return found.flat().slice(0, findingsPerStage);
 }
 
-function onlyMember(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | [] {
+function checkSingleMemberGroup(group: SyncGroup, names: ReadonlySet<string>): Diagnostic | [] {
   const members = group.members.filter((name) => names.has(name));
   const [only] = members;
   if (only === undefined || members.length > 1) return [];

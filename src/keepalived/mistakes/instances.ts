@@ -8,28 +8,28 @@ import {
   argumentSpan,
   type BoundDirective,
   childrenNamed,
+  getSourceOfWords,
   indentOf,
-  sourceText,
-  stretch,
+  sourceTextOf,
   walkBound,
 } from '../words/bound-directive.ts';
 import { parseIpAddress } from '../words/ip-address.ts';
 import { mistakeFindings } from './findings.ts';
 
 /** Finds lines of an instance that do not have the effect that their author probably expects. */
-export function instanceMistakes(instance: VrrpInstance): Diagnostic[] {
+export function findInstanceMistakes(instance: VrrpInstance): Diagnostic[] {
   return [
-    interfaceName(instance),
-    preemptionWords(instance),
-    roundedInterval(instance),
-    authentication(instance),
-    unicastWithoutPeers(instance),
-    ownInterface(instance),
+    checkInterfaceName(instance),
+    checkPreemptArguments(instance),
+    checkAdvertIntervalRounding(instance),
+    checkAuthentication(instance),
+    checkUnicastWithoutPeers(instance),
+    checkTrackingOfOwnInterface(instance),
   ].flat();
 }
 
 /** Reports an `interface` value that cannot be a real interface, such as an alias or an IP address. */
-function interfaceName(instance: VrrpInstance): Diagnostic | [] {
+function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
   const line = childrenNamed(instance.directive, 'interface').at(-1);
   const name = line ? argumentOf(line) : '';
   const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
@@ -50,7 +50,7 @@ function interfaceName(instance: VrrpInstance): Diagnostic | [] {
 }
 
 /** Reports a boolean after nopreempt or preempt. Keepalived ignores it, so `nopreempt off` means nopreempt. */
-function preemptionWords({ directive }: VrrpInstance): Diagnostic[] {
+function checkPreemptArguments({ directive }: VrrpInstance): Diagnostic[] {
   return childrenNamed(directive, 'nopreempt', 'preempt').flatMap((line) => {
     const [keyword, word] = line.directive.words;
     if (!word || !/^(?:off|no|false|0|on|yes|true|1)$/i.test(word.value)) return [];
@@ -61,12 +61,12 @@ function preemptionWords({ directive }: VrrpInstance): Diagnostic[] {
       detail: `${keyword.value} takes no value: Keepalived ignores the word without logging it, and ${isNo ? 'does what the keyword says' : 'reads the keyword alone'}.`,
       at: line.directive.span,
       help: isNo ? `if it was meant to be off, write ${meant}` : 'remove the word',
-      suggestion: { at: line.directive.span, text: sourceText(word) && meant },
+      suggestion: { at: line.directive.span, text: sourceTextOf(word) && meant },
     });
   });
 }
 
-function roundedInterval({ advertIntervalMs, version }: VrrpInstance): Diagnostic | [] {
+function checkAdvertIntervalRounding({ advertIntervalMs, version }: VrrpInstance): Diagnostic | [] {
   const { from, value } = advertIntervalMs;
   if (!from || version.value !== 2) return [];
   const given = Number(argumentOf(from));
@@ -80,7 +80,7 @@ function roundedInterval({ advertIntervalMs, version }: VrrpInstance): Diagnosti
   });
 }
 
-function authentication(instance: VrrpInstance): Diagnostic[] {
+function checkAuthentication(instance: VrrpInstance): Diagnostic[] {
   const { directive, version, strict, name } = instance;
   return childrenNamed(directive, 'authentication').flatMap((block) => {
     const type = childrenNamed(block, 'auth_type').at(-1);
@@ -90,7 +90,7 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
     );
     if ((!type && !password) || isSpoilt) return [];
     const kind = type && argumentOf(type);
-    if (type && kind !== 'PASS' && kind !== 'AH') return authType(type);
+    if (type && kind !== 'PASS' && kind !== 'AH') return reportInvalidAuthType(type);
     const reason = strict.value
       ? 'strict mode does not support it'
       : version.value === 3
@@ -100,7 +100,7 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
           : !password
             ? 'auth_pass is missing'
             : undefined;
-    if (reason === undefined) return kind === 'AH' ? backupAtFirst(instance) : [];
+    if (reason === undefined) return kind === 'AH' ? checkMasterStateWithAh(instance) : [];
     return report(mistakeFindings.withoutEffect, {
       summary: `the authentication of ${name} is not used: ${reason}`,
       detail: type
@@ -112,7 +112,7 @@ function authentication(instance: VrrpInstance): Diagnostic[] {
   });
 }
 
-function authType(line: BoundDirective): Diagnostic {
+function reportInvalidAuthType(line: BoundDirective): Diagnostic {
   const upper = argumentOf(line).toUpperCase();
   return report(keepalivedFindings.valueNotUsed, {
     summary: `auth_type ${argumentOf(line)} is neither PASS nor AH`,
@@ -124,7 +124,7 @@ function authType(line: BoundDirective): Diagnostic {
 }
 
 /** Reports unicast keywords in an instance without peers, for which Keepalived uses multicast (measured with 2.2.7). */
-function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
+function checkUnicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): Diagnostic | [] {
   if (unicastPeers.length > 0 || childrenNamed(directive, 'unicast_fault_no_peer').length > 0) return [];
   const [first] = childrenNamed(directive, ...unicastKeywords, 'unicast_ttl');
   if (!first) return [];
@@ -136,7 +136,11 @@ function unicastWithoutPeers({ directive, unicastPeers, name }: VrrpInstance): D
   });
 }
 
-function ownInterface({ directive, interface: own, trackInterfaces }: VrrpInstance): Diagnostic | [] {
+function checkTrackingOfOwnInterface({
+  directive,
+  interface: own,
+  trackInterfaces,
+}: VrrpInstance): Diagnostic | [] {
   const entries = childrenNamed(directive, 'track_interface').flatMap(({ children }) => children);
   const entry = entries.find(({ directive: line }) => line.words[0].value === own.value);
   if (!entry || trackInterfaces.some(({ from }) => from === entry)) return [];
@@ -153,7 +157,7 @@ function ownInterface({ directive, interface: own, trackInterfaces }: VrrpInstan
   });
 }
 
-function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
+function checkMasterStateWithAh({ directive, state: settled }: VrrpInstance): Diagnostic | [] {
   if (settled.value === 'MASTER') return [];
   const line = childrenNamed(directive, 'state').find((state) => argumentOf(state) === 'MASTER');
   if (!line) return [];
@@ -166,39 +170,45 @@ function backupAtFirst({ directive, state: settled }: VrrpInstance): Diagnostic 
 }
 
 /** Finds VIP entries with a netmask, a missing prefix length, or several addresses on one line. */
-export function addressMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function findAddressMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   return blocks
     .filter(({ keywords, verdict }) => keywords[0] === 'vrrp_instance' && !verdict)
     .flatMap((block) => {
       const entries = [...walkBound(block.children)].filter(
         ({ kind, spec, verdict }) => kind === 'entry' && spec?.entry === 'address' && !verdict,
       );
-      return [entries.flatMap(netmask), entries.flatMap(severalAddresses), missingPrefix(entries)].flat();
+      return [
+        entries.flatMap(checkNetmaskNotation),
+        entries.flatMap(checkSeveralAddressesOnLine),
+        checkMissingPrefixLength(entries),
+      ].flat();
     });
 }
 
 /** Converts a netmask such as 255.255.255.0 to its prefix length. Returns undefined if the text is not a netmask. */
-function maskBits(text: string): number | undefined {
+function netmaskToPrefixLength(text: string): number | undefined {
   const address = parseIpAddress(text);
   if (address?.family !== 'ipv4' || !text.startsWith('2')) return undefined;
   const ones = /^(1+)0*$/.exec(address.value.toString(2).padStart(32, '0'))?.[1];
   return ones?.length;
 }
 
-function netmask({ directive }: BoundDirective): Diagnostic | [] {
+function checkNetmaskNotation({ directive }: BoundDirective): Diagnostic | [] {
   const { words } = directive;
   const [head] = words;
   const [address = '', mask = ''] = head.value.split('/');
-  const index = words.findIndex(({ value }, position) => position > 0 && maskBits(value) !== undefined);
+  const index = words.findIndex(
+    ({ value }, position) => position > 0 && netmaskToPrefixLength(value) !== undefined,
+  );
   const follows = index > 0 ? words[index] : undefined;
-  const bits = maskBits(mask) ?? (follows && maskBits(follows.value));
+  const bits = netmaskToPrefixLength(mask) ?? (follows && netmaskToPrefixLength(follows.value));
   if (bits === undefined || !parseIpAddress(address)) return [];
-  const last = maskBits(mask) === undefined ? index : 0;
+  const last = netmaskToPrefixLength(mask) === undefined ? index : 0;
   // Only the word `netmask` or `mask` may stand between the address and its netmask.
   if (last > 2 || (last === 2 && !/^(?:net)?mask$/i.test(words[1]?.value ?? ''))) return [];
-  const found = stretch(directive, 0, last);
+  const found = getSourceOfWords(directive, 0, last);
   return report(mistakeFindings.prefixNotMeant, {
-    summary: `${maskBits(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
+    summary: `${netmaskToPrefixLength(mask) === undefined ? follows?.value : mask} is a netmask, which Keepalived does not accept`,
     detail: 'Keepalived logs a message and uses /32.',
     at: found?.at ?? head.span,
     help: `write the number of bits: /${bits}`,
@@ -207,7 +217,7 @@ function netmask({ directive }: BoundDirective): Diagnostic | [] {
 }
 
 /** Reports, once per instance, IPv4 addresses that have no prefix length although other addresses have one. */
-function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
+function checkMissingPrefixLength(entries: readonly BoundDirective[]): Diagnostic | [] {
   const ipv4 = entries
     .map(({ directive }) => directive.words)
     .filter(([{ value }]) => parseIpAddress(value.split('/', 1)[0] ?? '')?.family === 'ipv4')
@@ -216,7 +226,7 @@ function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
     // Keepalived ignores the prefix length of an address that has a peer.
     .filter((words) => words.every(({ value }) => value !== 'peer'));
   const without = ipv4.flatMap(([head, next]) =>
-    !head.value.includes('/') && maskBits(next?.value ?? '') === undefined ? [head] : [],
+    !head.value.includes('/') && netmaskToPrefixLength(next?.value ?? '') === undefined ? [head] : [],
   );
   const other = ipv4.map(([head]) => head).find(({ value }) => /\/(?:[1-9]|[12]\d|3[01])$/.test(value));
   const [first, ...more] = without;
@@ -231,12 +241,13 @@ function missingPrefix(entries: readonly BoundDirective[]): Diagnostic | [] {
 }
 
 /** Reports a line that consists of several addresses. Keepalived uses only the first. */
-function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
+function checkSeveralAddressesOnLine({ directive }: BoundDirective): Diagnostic | [] {
   const { words } = directive;
   const isAddress = ({ value }: { value: string }) =>
     parseIpAddress(value.split('/', 1)[0] ?? '') !== undefined;
-  if (words.length < 2 || !words.every(isAddress) || words.some(({ value }) => maskBits(value))) return [];
-  const found = stretch(directive, 0, words.length - 1);
+  if (words.length < 2 || !words.every(isAddress) || words.some(({ value }) => netmaskToPrefixLength(value)))
+    return [];
+  const found = getSourceOfWords(directive, 0, words.length - 1);
   const second = words[1]?.value ?? '';
   return report(keepalivedFindings.surplusWords, {
     summary: `${second} is the second address of its line`,
@@ -251,15 +262,15 @@ function severalAddresses({ directive }: BoundDirective): Diagnostic | [] {
 }
 
 /** Reports passwords that Keepalived does not use as written. The messages contain no part of a password. */
-export function passwordMistakes(ast: ConfigurationAst): Diagnostic[] {
+export function findPasswordMistakes(ast: ConfigurationAst): Diagnostic[] {
   return directivesOf(ast.statements).flatMap(({ words: [keyword, password, surplus] }) => {
     if (keyword.value !== 'auth_pass' || !password) return [];
-    const problem = problemOf(password.value, password.quoted, surplus !== undefined);
+    const problem = describePasswordProblem(password.value, password.quoted, surplus !== undefined);
     return problem ? report(mistakeFindings.passwordChanged, { ...problem, at: password.span }) : [];
   });
 }
 
-function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {
+function describePasswordProblem(password: string, quoted: boolean, hasSurplus: boolean) {
   if (hasSurplus) {
     return {
       summary: 'the text after the space is not part of the password',
@@ -285,30 +296,30 @@ function problemOf(password: string, quoted: boolean, hasSurplus: boolean) {
 }
 
 /** Reports an instance that is defined twice with a different state or priority, as if for two nodes. */
-export function secondNodes(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function findConcatenatedNodeFiles(blocks: readonly BoundDirective[]): Diagnostic[] {
   const seen = new Map<string, BoundDirective>();
   for (const block of blocks.filter(({ keywords }) => keywords[0] === 'vrrp_instance')) {
     const name = argumentOf(block);
     const first = seen.get(name);
     if (!first) seen.set(name, block);
-    else if (differs(first, block, 'state') || differs(first, block, 'priority')) {
-      return [secondNodeMessage(first, block, blocks)];
+    else if (differInKeyword(first, block, 'state') || differInKeyword(first, block, 'priority')) {
+      return [reportConcatenatedNodeFiles(first, block, blocks)];
     }
   }
   return [];
 }
 
-function lastValue(block: BoundDirective, keyword: string): string | undefined {
+function findLastValue(block: BoundDirective, keyword: string): string | undefined {
   const line = block.children.findLast(({ directive }) => directive.words[0].value === keyword);
   return line && argumentOf(line);
 }
 
-function differs(one: BoundDirective, other: BoundDirective, keyword: string): boolean {
-  const [first, second] = [lastValue(one, keyword), lastValue(other, keyword)];
+function differInKeyword(one: BoundDirective, other: BoundDirective, keyword: string): boolean {
+  const [first, second] = [findLastValue(one, keyword), findLastValue(other, keyword)];
   return first !== undefined && second !== undefined && first !== second;
 }
 
-function secondNodeMessage(
+function reportConcatenatedNodeFiles(
   first: BoundDirective,
   second: BoundDirective,
   blocks: readonly BoundDirective[],
@@ -316,8 +327,8 @@ function secondNodeMessage(
   // The second node's part probably begins at its own global_defs, or else at the repeated instance.
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
   const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
-  const role = (block: BoundDirective) =>
-    [lastValue(block, 'state'), `priority ${lastValue(block, 'priority') ?? 'not given'}`]
+  const describeStateAndPriority = (block: BoundDirective) =>
+    [findLastValue(block, 'state'), `priority ${findLastValue(block, 'priority') ?? 'not given'}`]
       .filter((text) => text !== undefined)
       .join(', ');
   const at = part.directive.span;
@@ -326,7 +337,10 @@ function secondNodeMessage(
     detail: 'Keepalived uses the first block with this name and ignores the second.',
     at: second.directive.span,
     notes: [
-      { text: `the first one: ${role(first)}; this one: ${role(second)}`, at: first.directive.span },
+      {
+        text: `the first one: ${describeStateAndPriority(first)}; this one: ${describeStateAndPriority(second)}`,
+        at: first.directive.span,
+      },
       ...(part === second ? [] : [{ text: 'the second node’s part seems to begin here', at }]),
     ],
     help: `make two files, one for each node: split this one before line ${at.line}, and give both: kp2pcm lb1=lb1.conf lb2=lb2.conf`,

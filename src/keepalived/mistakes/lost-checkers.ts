@@ -9,7 +9,7 @@ const checkerKeywords = [
 ];
 
 /** Reports health checks that Keepalived ignores because their keyword is misspelt, misplaced or too new. */
-export function findLostCheckers(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function findIgnoredHealthChecks(blocks: readonly BoundDirective[]): Diagnostic[] {
   const virtualServers = blocks.filter(
     ({ keywords, verdict }) => keywords[0] === 'virtual_server' && !verdict,
   );

@@ -4,40 +4,46 @@ import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
 import { serverScripts } from '../tracking/keepalived-calls.ts';
-import { isNoProgram, openedPath, readScriptCall, shellPart } from '../tracking/vrrp-script.ts';
+import {
+  findShellSyntax,
+  isShellOnlyCommand,
+  parseInputRedirection,
+  readScriptCall,
+} from '../tracking/vrrp-script.ts';
 import {
   argumentOf,
   argumentSpan,
   type BoundDirective,
   childrenNamed,
   indentOf,
-  sourceText,
+  sourceTextOf,
   walkBound,
 } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
 /** Reports script commands that need a shell, and scripts that run without enable_script_security. */
-export function scriptMistakes(directives: readonly BoundDirective[], release: Release): Diagnostic[] {
+export function findScriptMistakes(directives: readonly BoundDirective[], release: Release): Diagnostic[] {
   const lines = [...walkBound(directives)].filter(
     ({ kind, spec, verdict }) => kind === 'keyword' && spec?.type === 'script' && !verdict,
   );
   return [
-    isAtLeast(release, '1.3.0') ? scriptSecurity(directives, lines, release) : [],
+    isAtLeast(release, '1.3.0') ? checkScriptSecurity(directives, lines, release) : [],
     // Releases before 2.0 run commands through a shell, so shell syntax works there.
-    isAtLeast(release, '2.0.0') ? lines.flatMap((line) => shellSyntax(line, release)) : [],
+    isAtLeast(release, '2.0.0') ? lines.flatMap((line) => checkShellSyntax(line, release)) : [],
   ].flat();
 }
 
-function shellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
+function checkShellSyntax({ directive }: BoundDirective, release: Release): Diagnostic | [] {
   const { argv, rest } = readScriptCall(directive.text, release);
   const [command = ''] = argv;
-  const part = shellPart([...argv, ...rest]) ?? (isNoProgram(command, release) ? command : undefined);
-  const isDevice = /^\/dev\/(?:tcp|udp)\//.test(openedPath(command) ?? '');
+  const part =
+    findShellSyntax([...argv, ...rest]) ?? (isShellOnlyCommand(command, release) ? command : undefined);
+  const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
   // Shell syntax after the closing quote is reported by another message. An escaped quote does not end the command.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
-  const isPlain = word.quoted && sourceText(word) !== undefined && !/['\\]/.test(word.value);
+  const isPlain = word.quoted && sourceTextOf(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
   const suggestion = isPlain ? { at: word.span, text: `"${shell} -c '${line}'"` } : undefined;
@@ -47,7 +53,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
       : `'${part}' needs a shell, but Keepalived runs this command without one`,
     detail: isDevice
       ? 'Keepalived opens it with /bin/sh. If that is dash, as on Debian, there is no such file, and the check always fails.'
-      : isNoProgram(command, release)
+      : isShellOnlyCommand(command, release)
         ? `Keepalived finds no program called ${command}, and disables the script. A disabled check has no effect, and a disabled notify script never runs.`
         : `Keepalived runs ${command} and gives it '${part}' as an argument.`,
     after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
@@ -58,7 +64,7 @@ function shellSyntax({ directive }: BoundDirective, release: Release): Diagnosti
 }
 
 /** Reports that enable_script_security is missing, once per configuration. Only the first node's message is shown. */
-function scriptSecurity(
+function checkScriptSecurity(
   directives: readonly BoundDirective[],
   lines: readonly BoundDirective[],
   release: Release,
@@ -66,7 +72,9 @@ function scriptSecurity(
   // Keepalived logs no security violation for a disabled script, or for a `</path` check that only opens a file.
   const first = lines.find(({ directive }) => {
     const [command = ''] = readScriptCall(directive.text, release).argv;
-    return command !== '' && openedPath(command) === undefined && !isNoProgram(command, release);
+    return (
+      command !== '' && parseInputRedirection(command) === undefined && !isShellOnlyCommand(command, release)
+    );
   });
   const isSecure = childrenNamed({ children: directives }, 'global_defs').some(({ children }) =>
     children.some(({ directive }) => directive.words[0].value === 'enable_script_security'),
@@ -81,7 +89,7 @@ function scriptSecurity(
   });
 }
 
-interface Called {
+interface ScriptWithUser {
   readonly user?: ScriptUser | undefined;
   readonly from: BoundDirective;
 }
@@ -90,17 +98,17 @@ interface Called {
  * Warns once that scripts depend on the account keepalived_script, which no package creates. That is the case if
  * enable_script_security is set without script_user.
  */
-export function scriptAccount(
+export function checkScriptAccount(
   configuration: NodeConfiguration,
   idle: ReadonlySet<BoundDirective>,
 ): Diagnostic | [] {
   const { scriptUser } = configuration.globals;
   if (scriptUser?.from?.directive.words[0].value !== 'enable_script_security') return [];
   const { user: account } = scriptUser.value;
-  const without = (scripts: readonly Called[]) =>
+  const filterByAccount = (scripts: readonly ScriptWithUser[]) =>
     scripts.filter(({ user, from }) => user?.user === account && !idle.has(from));
-  const moving = without(vrrpScripts(configuration));
-  const scripts = [...moving, ...without(checkerScripts(configuration))];
+  const moving = filterByAccount(listVrrpScripts(configuration));
+  const scripts = [...moving, ...filterByAccount(listCheckerScripts(configuration))];
   const [first] = scripts;
   if (!first) return [];
   const after =
@@ -116,7 +124,7 @@ export function scriptAccount(
   });
 }
 
-function vrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): Called[] {
+function listVrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfiguration): ScriptWithUser[] {
   const { startupScript, shutdownScript, notifyFifo, vrrpNotifyFifo } = globals;
   const ofAll = [startupScript, shutdownScript, notifyFifo.script, vrrpNotifyFifo.script];
   return [
@@ -126,7 +134,7 @@ function vrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfigurat
   ];
 }
 
-function checkerScripts({ virtualServers }: NodeConfiguration): Called[] {
+function listCheckerScripts({ virtualServers }: NodeConfiguration): ScriptWithUser[] {
   const checks = virtualServers.flatMap(({ realServers }) => realServers.flatMap(({ checkers }) => checkers));
   return [
     ...virtualServers.flatMap(serverScripts),
@@ -145,13 +153,13 @@ const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
 };
 
 /** Suggestions stop after this many undefined names, because such a file is not a real keepalived.conf. */
-const worthSuggesting = 200;
+const maxNamesWithSuggestions = 200;
 
 /** Reports track entries whose name is defined only later in the file, or is probably misspelt. */
-export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
+export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
   const known = new Map(
-    Object.entries(definers).map(([list, keywords]) => [list, definedBy(keywords, blocks)]),
+    Object.entries(definers).map(([list, keywords]) => [list, indexDefinitions(keywords, blocks)]),
   );
   const above = new Set<BoundDirective | undefined>();
   let undefinedNames = 0;
@@ -166,8 +174,8 @@ export function trackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[
         const definition = defined.definitions.get(name);
         // A name with a comma or semicolon is reported by the message about punctuation.
         if (/[,;]/.test(name) || above.has(definition)) return [];
-        const suggests = definition !== undefined || ++undefinedNames <= worthSuggesting;
-        return suggests ? entryMistake(entry, defined, spoilt) : [];
+        const suggests = definition !== undefined || ++undefinedNames <= maxNamesWithSuggestions;
+        return suggests ? explainUndefinedTrackEntry(entry, defined, spoilt) : [];
       });
     });
   });
@@ -179,13 +187,16 @@ interface Defined {
   readonly definitions: ReadonlyMap<string, BoundDirective>;
 }
 
-function definedBy(keywords: readonly [string, ...string[]], blocks: readonly BoundDirective[]): Defined {
+function indexDefinitions(
+  keywords: readonly [string, ...string[]],
+  blocks: readonly BoundDirective[],
+): Defined {
   const lastFirst = childrenNamed({ children: blocks }, ...keywords).reverse();
   return { keyword: keywords[0], definitions: new Map(lastFirst.map((block) => [argumentOf(block), block])) };
 }
 
 /** @param spoilt - The top-level blocks with an unknown keyword, which may be misspelt definitions. */
-function entryMistake(
+function explainUndefinedTrackEntry(
   entry: BoundDirective,
   { keyword, definitions }: Defined,
   spoilt: readonly BoundDirective[],
@@ -226,7 +237,7 @@ function entryMistake(
     at: word.span,
     notes: [{ text: `${definer} ${near} is defined here`, at: argumentSpan(meant) }],
     help: `correct the name, or define ${definer} ${name} above the instance`,
-    suggestion: { at: word.span, text: sourceText(word) && near },
+    suggestion: { at: word.span, text: sourceTextOf(word) && near },
   });
 }
 
@@ -234,7 +245,7 @@ function entryMistake(
  * Returns the vrrp_scripts that no track_script entry names, even with a misspelling. Returns an empty list if an
  * included file is missing, because that file may have the entry.
  */
-export function untrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
+export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;
   if (instances.length === 0 || lacksFiles) return [];
   const lists = [...walkBound(directives)].filter(({ keywords }) => keywords.at(-1) === 'track_script');
@@ -256,13 +267,13 @@ export function neverTracked(configurations: readonly NodeConfiguration[]): Diag
     ),
   );
   return configurations.flatMap((configuration) =>
-    untrackedScripts(configuration)
+    findUntrackedScripts(configuration)
       .filter(({ name }) => !tracked.has(name))
-      .map((script) => untracked(script, configuration)),
+      .map((script) => reportUntrackedScript(script, configuration)),
   );
 }
 
-function untracked(
+function reportUntrackedScript(
   { name, directive }: VrrpScript,
   { instances, directives }: NodeConfiguration,
 ): Diagnostic {

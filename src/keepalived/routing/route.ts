@@ -4,13 +4,19 @@ import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { type Family, type IpAddress, type Network, ofFamily, parseIpAddress } from '../words/ip-address.ts';
 import {
-  canBeInterface,
+  type Family,
+  type IpAddress,
+  type Network,
+  parseIpAddress,
+  resolveDefaultNetwork,
+} from '../words/ip-address.ts';
+import {
+  isValidInterfaceName,
   type ReadingLog,
   readStrictDecimal,
-  readStrictWhole,
-  reportImpossibleInterface,
+  readStrictInteger,
+  reportInvalidInterfaceName,
 } from '../words/reading-log.ts';
 import {
   type Encapsulation,
@@ -20,15 +26,15 @@ import {
   type Route,
   type RouteMetrics,
   type RulePreferences,
+  readNameOrNumber,
   readRealms,
   routingNames,
-  takeNamed,
 } from './routing-configuration.ts';
 
 // This file begins with the helpers that routes share with rule.ts. Nexthops, metrics and the route itself follow.
 
 /** Returns the parser for a route or rule option in any spelling. `options` is keyed by the first spelling. */
-export function optionIn<Reader>(
+export function findOptionReader<Reader>(
   options: Readonly<Record<string, Reader>>,
   kind: 'route' | 'rule',
   word: string,
@@ -47,13 +53,13 @@ export interface EntryContext {
 }
 
 /** Applies the option inet or inet6. Keepalived skips the next word by mistake (measured with 2.2.7). */
-export function takeFamily(words: EntryWords, family: Family): undefined {
+export function readFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
-  words.agreeOn(family);
-  const lost = words.peek();
-  words.skip();
+  words.requireAddressFamily(family);
+  const lost = words.peekWord();
+  words.skipWord();
   if (lost === undefined) return;
-  words.log.warn(keepalivedFindings.lostWord, {
+  words.log.reportFinding(keepalivedFindings.lostWord, {
     summary: `'${lost}' after ${last.value} is lost`,
     detail: 'Keepalived skips the word after an address family, and continues with the next one.',
     at: last.span,
@@ -61,10 +67,10 @@ export function takeFamily(words: EntryWords, family: Family): undefined {
   });
 }
 
-export function takeRealms(words: EntryWords): readonly NamedNumber[] | undefined {
+export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | undefined {
   const realms = readRealms(words);
-  if (!realms) words.drop(`realms ${words.last.value} cannot be used`);
-  words.agreeOn('ipv4');
+  if (!realms) words.dropEntry(`realms ${words.last.value} cannot be used`);
+  words.requireAddressFamily('ipv4');
   return realms;
 }
 
@@ -72,30 +78,34 @@ export function takeRealms(words: EntryWords): readonly NamedNumber[] | undefine
  * Reads the network after an option. Keepalived refuses `default`, `any` and `all` once the entry has an address
  * family. `shown` is the text that the error message puts before that word.
  */
-export function takeNetwork(words: EntryWords, option: string, shown = ''): Network | 'default' | undefined {
-  const network = words.network(option);
-  if (network !== 'default') words.agreeOn(network?.family);
+export function readNetworkOption(
+  words: EntryWords,
+  option: string,
+  shown = '',
+): Network | 'default' | undefined {
+  const network = words.readNetwork(option);
+  if (network !== 'default') words.requireAddressFamily(network?.family);
   else if (words.family !== undefined)
-    words.drop(`${shown}${words.last.value} is after an address or a family: it must come first`);
+    words.dropEntry(`${shown}${words.last.value} is after an address or a family: it must come first`);
   return network;
 }
 
-function takeAddress(words: EntryWords, what: string): IpAddress | undefined {
-  const address = words.address(what);
-  words.agreeOn(address?.family);
+function readAddressOption(words: EntryWords, what: string): IpAddress | undefined {
+  const address = words.readAddress(what);
+  words.requireAddressFamily(address?.family);
   return address;
 }
 
-export function takeInterface(words: EntryWords): string {
-  const name = words.take();
-  if (!words.hasFailed && !canBeInterface(name))
-    reportImpossibleInterface('dev', name, words.last.span, words.log);
+export function readInterfaceOption(words: EntryWords): string {
+  const name = words.readWord();
+  if (!words.hasFailed && !isValidInterfaceName(name))
+    reportInvalidInterfaceName('dev', name, words.last.span, words.log);
   return name;
 }
 
-export function reportTrackGroup(name: string, words: EntryWords): void {
+export function reportUndefinedTrackGroup(name: string, words: EntryWords): void {
   if (words.hasFailed) return;
-  words.log.warn(keepalivedFindings.notTracked, {
+  words.log.reportFinding(keepalivedFindings.notTracked, {
     summary: `track_group ${name}: no such group at this point`,
     detail:
       'Keepalived finds only groups that are defined above the entry. It keeps the entry without the group.',
@@ -108,16 +118,16 @@ export function reportTrackGroup(name: string, words: EntryWords): void {
  * Applies the tracking rules to a route or rule. A tracked entry always gets Keepalived's protocol number, and a
  * track_group works only if the entry has an interface.
  */
-export function settleTracking(
+export function applyTrackingRules(
   words: EntryWords,
   kind: 'route' | 'rule',
   { tracked, protocol, trackGroup }: Pick<Route, 'tracked' | 'protocol' | 'trackGroup'>,
   device: string | undefined,
 ) {
   if (tracked && protocol !== undefined && protocol !== ownProtocol)
-    words.doWithout(`protocol ${protocol}`, `a tracked ${kind} has ${ownProtocol}, keepalived's own`);
+    words.ignoreOption(`protocol ${protocol}`, `a tracked ${kind} has ${ownProtocol}, keepalived's own`);
   if (trackGroup !== undefined && device === undefined)
-    words.doWithout(`track_group ${trackGroup}`, `a ${kind} needs dev for it`);
+    words.ignoreOption(`track_group ${trackGroup}`, `a ${kind} needs dev for it`);
   return {
     ...(tracked && { protocol: ownProtocol }),
     trackGroup: device === undefined ? undefined : trackGroup,
@@ -128,25 +138,25 @@ export function settleTracking(
  * Reads the nexthops of a route, up to the end of the line. At the first invalid nexthop, Keepalived stops and keeps
  * the route with the earlier nexthops.
  */
-function takeNexthops(words: EntryWords): Nexthop[] {
+function readNexthops(words: EntryWords): Nexthop[] {
   const nexthops: Nexthop[] = [];
   let problem: string | undefined;
   do {
     const nexthop: Nexthop = { onLink: false };
     while (problem === undefined && !words.isDone) {
-      const option = entryIn(nexthopOptions, words.peek() ?? '');
+      const option = entryIn(nexthopOptions, words.peekWord() ?? '');
       if (!option) break;
-      words.skip();
+      words.skipWord();
       const read = option(words, nexthop);
       if (typeof read === 'string') problem = read;
       else Object.assign(nexthop, read);
     }
     if (problem === undefined) nexthops.push(nexthop);
-  } while (problem === undefined && words.takeIf('nexthop'));
-  if (problem === undefined && !words.isDone) problem = `'${words.peek()}' is not an option of a nexthop`;
+  } while (problem === undefined && words.consumeWordIf('nexthop'));
+  if (problem === undefined && !words.isDone) problem = `'${words.peekWord()}' is not an option of a nexthop`;
   if (problem !== undefined && !words.hasFailed) {
     const kept = nexthops.length === 0 ? 'no nexthop' : `the first ${nexthops.length}`;
-    words.doWithout('the rest of the line', `${problem}; the route has ${kept}`);
+    words.ignoreOption('the rest of the line', `${problem}; the route has ${kept}`);
   }
   return nexthops;
 }
@@ -158,25 +168,25 @@ const mixed = 'it mixes IPv4 and IPv6';
 
 const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
   via(words) {
-    const isIpv4 = words.takeIf('inet');
-    const named = isIpv4 ? 'ipv4' : words.takeIf('inet6') ? 'ipv6' : words.family;
+    const isIpv4 = words.consumeWordIf('inet');
+    const named = isIpv4 ? 'ipv4' : words.consumeWordIf('inet6') ? 'ipv6' : words.family;
     if (words.family !== undefined && words.family !== named) return mixed;
     words.family = named;
-    const text = words.take();
+    const text = words.readWord();
     const gateway = parseIpAddress(text);
     if (!gateway) return `${text} is not an address`;
     if (named !== undefined && named !== gateway.family) return mixed;
     words.family = gateway.family;
     return { gateway };
   },
-  dev: (words) => ({ device: takeInterface(words) }),
+  dev: (words) => ({ device: readInterfaceOption(words) }),
   weight(words) {
-    const text = words.take();
-    const weight = readStrictWhole(text, 1, 256);
+    const text = words.readWord();
+    const weight = readStrictInteger(text, 1, 256);
     return weight === undefined ? `weight ${text} is not from 1 to 256` : { weight };
   },
   onlink: () => ({ onLink: true }),
-  encap: (words, { encapsulation }) => ({ encapsulation: takeEncapsulation(words) ?? encapsulation }),
+  encap: (words, { encapsulation }) => ({ encapsulation: readEncapsulation(words) ?? encapsulation }),
   realms(words) {
     const realms = readRealms(words);
     if (!realms) return `realms ${words.last.value} cannot be used`;
@@ -190,17 +200,17 @@ const nexthopOptions: Readonly<Record<string, NexthopOptionReader>> = {
 type Tunnel = Extract<Encapsulation, { type: 'ip' | 'ip6' }>;
 
 /** Reads the encapsulation type after `encap`, and all attributes that follow it. */
-function takeEncapsulation(words: EntryWords): Encapsulation | undefined {
-  const type = words.peek();
-  words.skip();
-  if (type === 'ip' || type === 'ip6') return takeTunnel(type, words);
-  if (type === 'mpls') return { type, labels: takeLabels(words) };
-  if (type === 'ila') return { type, locator: takeLocator(words) };
+function readEncapsulation(words: EntryWords): Encapsulation | undefined {
+  const type = words.peekWord();
+  words.skipWord();
+  if (type === 'ip' || type === 'ip6') return readTunnelAttributes(type, words);
+  if (type === 'mpls') return { type, labels: readMplsLabels(words) };
+  if (type === 'ila') return { type, locator: readIlaLocator(words) };
   // If the encapsulation type is missing or unknown, Keepalived ignores the option and keeps the route.
-  if (type === undefined) words.doWithout('encap', 'no type follows');
-  else words.doWithout(`encap ${type}`, 'not a type that Keepalived knows');
+  if (type === undefined) words.ignoreOption('encap', 'no type follows');
+  else words.ignoreOption(`encap ${type}`, 'not a type that Keepalived knows');
   // Keepalived also skips the word after an unknown type (measured with 2.2.7).
-  words.skip();
+  words.skipWord();
   return undefined;
 }
 
@@ -208,79 +218,83 @@ function takeEncapsulation(words: EntryWords): Encapsulation | undefined {
  * Reads the attributes of a tunnel as pairs of name and value. At an invalid value the function stops, and the
  * attribute's name is then read as an option of the route.
  */
-function takeTunnel(type: Tunnel['type'], words: EntryWords): Tunnel {
+function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   const tunnel: Tunnel = { type };
   let problem: string | undefined;
   while (problem === undefined && words.left > 1) {
-    const read = entryIn(attributeReaders[type], words.take());
+    const read = entryIn(attributeReaders[type], words.readWord());
     const pair = read?.(words);
     if (pair && typeof pair !== 'string') Object.assign(tunnel, pair);
     else {
       problem = pair;
-      if (read) words.back();
-      words.back();
+      if (read) words.unreadWord();
+      words.unreadWord();
       if (problem === undefined) break;
     }
   }
   if (!tunnel.destination && tunnel.id === undefined) problem ??= 'neither dst nor id is given';
   if (problem === undefined) return tunnel;
-  words.doWithout(`the addresses of encap ${type}`, problem);
+  words.ignoreOption(`the addresses of encap ${type}`, problem);
   return { ...tunnel, destination: undefined, source: undefined };
 }
 
 /** Reads one attribute of a tunnel. A string result is the reason why the value is invalid. */
 type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
 
-const attributesOf = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
-  id: number('id', 2 ** 64),
-  dst: address('destination', family),
-  src: address('source', family),
-  [tos]: (words: EntryWords) => ({ tos: takeNamed(words, routingNames.tos) }),
-  [ttl]: number('ttl', 255, ttl),
-  flags: number('flags', 65_535),
+const createAttributeReaders = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
+  id: createNumberReader('id', 2 ** 64),
+  dst: createAddressReader('destination', family),
+  src: createAddressReader('source', family),
+  [tos]: (words: EntryWords) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
+  [ttl]: createNumberReader('ttl', 255, ttl),
+  flags: createNumberReader('flags', 65_535),
 });
 const attributeReaders: Readonly<Record<Tunnel['type'], Readonly<Record<string, AttributeReader>>>> = {
-  ip: attributesOf('ipv4', 'tos', 'ttl'),
-  ip6: attributesOf('ipv6', 'tc', 'hoplimit'),
+  ip: createAttributeReaders('ipv4', 'tos', 'ttl'),
+  ip6: createAttributeReaders('ipv6', 'tc', 'hoplimit'),
 };
 
-function number(field: 'id' | 'ttl' | 'flags', high: number, name: string = field): AttributeReader {
+function createNumberReader(
+  field: 'id' | 'ttl' | 'flags',
+  high: number,
+  name: string = field,
+): AttributeReader {
   return (words) => {
-    const text = words.take();
-    const value = readStrictWhole(text, 0, high);
+    const text = words.readWord();
+    const value = readStrictInteger(text, 0, high);
     if (value === undefined) return `${name} ${text} is not a valid number`;
     // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { [field]: field === 'id' ? Number(BigInt.asUintN(32, BigInt(text.trim()))) : value };
   };
 }
 
-function address(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
+function createAddressReader(field: 'destination' | 'source', family: 'ipv4' | 'ipv6'): AttributeReader {
   return (words) => {
-    const text = words.take();
+    const text = words.readWord();
     const value = parseIpAddress(text);
     return value?.family === family ? { [field]: value } : `${text} is not an ${family} address`;
   };
 }
 
 /** Reads the MPLS labels of a route. Keepalived 2.2.7 accepts at most two. */
-function takeLabels(words: EntryWords): number[] {
-  const text = words.peek();
-  words.skip();
+function readMplsLabels(words: EntryWords): number[] {
+  const text = words.peekWord();
+  words.skipWord();
   const labels = (text ?? '').split('/').flatMap((label) => {
     const number = /^[\s-]/.test(label) ? undefined : parseCNumber(label);
     return number !== undefined && number <= 0xfffff ? number : [];
   });
   if (text !== undefined && labels.length <= 2 && labels.length === text.split('/').length) return labels;
-  words.doWithout('the labels of encap mpls', `${text ?? 'nothing'} is not a list of labels`);
+  words.ignoreOption('the labels of encap mpls', `${text ?? 'nothing'} is not a list of labels`);
   return [];
 }
 
 /** Reads an ILA locator, which consists of four groups of hexadecimal digits. */
-function takeLocator(words: EntryWords): string | undefined {
-  const text = words.peek();
-  words.skip();
+function readIlaLocator(words: EntryWords): string | undefined {
+  const text = words.peekWord();
+  words.skipWord();
   if (text !== undefined && /^\s*(?:[0-9a-fA-F]{1,4}:){3}[0-9a-fA-F]{1,4}$/.test(text)) return text;
-  return words.doWithout('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
+  return words.ignoreOption('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
 }
 
 /** The route metrics that are plain numbers, each with its field name and its maximum. */
@@ -303,22 +317,23 @@ const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
 const lockable = ['mtu', 'advmss', 'reordering', 'cwnd', 'ssthresh', 'congctl', ...Object.keys(times)];
 
 /** Reads the value of a route metric into `metrics`. Returns false if `name` is not a metric. */
-function takeMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
+function readRouteMetric(words: EntryWords, name: string, metrics: RouteMetrics): boolean {
   const [number, time] = [entryIn(numbers, name), entryIn(times, name)];
-  const set = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
-  if (number) set(number[0], words.whole(name, number[1]));
+  const setMetric = (field: string, value: unknown) => Object.assign(metrics, { [field]: value });
+  if (number) setMetric(number[0], words.readInteger(name, number[1]));
   else if (name === 'features') {
-    const text = words.take();
-    if (text === 'ecn') set('ecn', true);
-    else words.doWithout(`features ${text}`, 'only ecn is supported');
+    const text = words.readWord();
+    if (text === 'ecn') setMetric('ecn', true);
+    else words.ignoreOption(`features ${text}`, 'only ecn is supported');
   } else if (lockable.includes(name)) {
-    const locked = words.takeIf('lock');
+    const locked = words.consumeWordIf('lock');
     if (time) {
-      const text = words.take();
+      const text = words.readWord();
       const value = readRoundTripMs(text, time[1]);
-      if (value === undefined) words.drop(`${name} ${text} is not a time`);
-      set(time[0], { value, locked });
-    } else set(name, { value: name === 'congctl' ? words.take() : words.whole(name), locked });
+      if (value === undefined) words.dropEntry(`${name} ${text} is not a time`);
+      setMetric(time[0], { value, locked });
+    } else
+      setMetric(name, { value: name === 'congctl' ? words.readWord() : words.readInteger(name), locked });
   } else return false;
   return true;
 }
@@ -358,51 +373,51 @@ const preferences: Readonly<Record<string, number>> = { low: 3, medium: 0, high:
 
 /** The parsers of the route options, except for metrics, track_group, nexthop and the destination. */
 const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
-  inet: (words) => takeFamily(words, 'ipv4'),
-  inet6: (words) => takeFamily(words, 'ipv6'),
-  src: (words) => ({ preferredSource: takeAddress(words, 'src') }),
+  inet: (words) => readFamilyOption(words, 'ipv4'),
+  inet6: (words) => readFamilyOption(words, 'ipv6'),
+  src: (words) => ({ preferredSource: readAddressOption(words, 'src') }),
   via(words) {
-    if (words.takeIf('inet')) words.agreeOn('ipv4');
-    else if (words.takeIf('inet6')) words.agreeOn('ipv6');
-    return { gateway: takeAddress(words, 'via') };
+    if (words.consumeWordIf('inet')) words.requireAddressFamily('ipv4');
+    else if (words.consumeWordIf('inet6')) words.requireAddressFamily('ipv6');
+    return { gateway: readAddressOption(words, 'via') };
   },
   from(words) {
-    const network = words.network('from');
-    if (network === 'default' || network?.family === 'ipv4') return words.drop('from is for IPv6 only');
-    words.agreeOn(network?.family);
+    const network = words.readNetwork('from');
+    if (network === 'default' || network?.family === 'ipv4') return words.dropEntry('from is for IPv6 only');
+    words.requireAddressFamily(network?.family);
     return { sourceSelector: network };
   },
   as(words) {
-    words.takeIf('to') ? words.skip() : words.take();
-    return words.doWithout('as', 'address translation is not supported');
+    words.consumeWordIf('to') ? words.skipWord() : words.readWord();
+    return words.ignoreOption('as', 'address translation is not supported');
   },
-  table: (words) => ({ table: takeNamed(words, routingNames.table) }),
-  protocol: (words) => ({ protocol: takeNamed(words, routingNames.protocol) }),
-  scope: (words) => ({ scope: takeNamed(words, routingNames.scope) }),
-  tos: (words) => ({ tos: takeNamed(words, routingNames.tos) }),
-  metric: (words, _, name) => ({ metric: words.whole(name) }),
-  dev: (words) => ({ device: takeInterface(words) }),
-  vrf: (words) => ({ vrf: words.take() }),
-  realms: (words) => ({ realms: takeRealms(words) }),
+  table: (words) => ({ table: readNameOrNumber(words, routingNames.table) }),
+  protocol: (words) => ({ protocol: readNameOrNumber(words, routingNames.protocol) }),
+  scope: (words) => ({ scope: readNameOrNumber(words, routingNames.scope) }),
+  tos: (words) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
+  metric: (words, _, name) => ({ metric: words.readInteger(name) }),
+  dev: (words) => ({ device: readInterfaceOption(words) }),
+  vrf: (words) => ({ vrf: words.readWord() }),
+  realms: (words) => ({ realms: readRealmsOption(words) }),
   onlink: () => ({ onLink: true }),
   expires(words) {
-    words.agreeOn('ipv6');
-    return { expiresSeconds: words.whole('expires') };
+    words.requireAddressFamily('ipv6');
+    return { expiresSeconds: words.readInteger('expires') };
   },
   pref(words) {
-    words.agreeOn('ipv6');
-    const text = words.take();
-    const preference = entryIn(preferences, text) ?? readStrictWhole(text, 0, 255);
+    words.requireAddressFamily('ipv6');
+    const text = words.readWord();
+    const preference = entryIn(preferences, text) ?? readStrictInteger(text, 0, 255);
     if (preference !== undefined) return { preference };
-    return words.drop(`pref ${text} is neither low, medium, high nor a number`);
+    return words.dropEntry(`pref ${text} is neither low, medium, high nor a number`);
   },
   'ttl-propagate'(words) {
-    const text = words.take();
+    const text = words.readWord();
     if (text !== 'enabled' && text !== 'disabled')
-      words.doWithout(`ttl-propagate ${text}`, 'neither enabled nor disabled, and treated as disabled');
+      words.ignoreOption(`ttl-propagate ${text}`, 'neither enabled nor disabled, and treated as disabled');
     return { ttlPropagate: text === 'enabled' };
   },
-  encap: (words, { encapsulation }) => ({ encapsulation: takeEncapsulation(words) ?? encapsulation }),
+  encap: (words, { encapsulation }) => ({ encapsulation: readEncapsulation(words) ?? encapsulation }),
   no_track: () => ({ tracked: false }),
   add: () => ({ placement: 'add' }),
   prepend: () => ({ placement: 'prepend' }),
@@ -410,14 +425,14 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   /** The old `or` syntax creates two nexthops: the previous gateway, and the gateway after `or`. */
   or(words, { nexthops, gateway }) {
     if (nexthops.length === 0) {
-      const second = words.address('or');
+      const second = words.readAddress('or');
       return {
         gateway: undefined,
         nexthops: [gateway, second].map((address) => ({ gateway: address, onLink: false })),
       };
     }
-    words.skip();
-    return words.doWithout('the second or', 'the first one is used');
+    words.skipWord();
+    return words.ignoreOption('the second or', 'the first one is used');
   },
 };
 
@@ -431,26 +446,27 @@ export function readRoute(entry: BoundDirective, { log, trackGroups }: EntryCont
   const nothing = { onLink: false, metrics: {}, nexthops: [] };
   const route: Draft = { type: 'unicast', placement: 'prepend', table: 254, tracked, ...nothing };
   while (!words.isDone) {
-    const word = words.take();
-    const option = optionIn(routeOptions, 'route', word);
+    const word = words.readWord();
+    const option = findOptionReader(routeOptions, 'route', word);
     if (option) Object.assign(route, option(words, route, word));
     else if (word === 'track_group' && trackGroups) {
-      const name = words.take();
-      if (route.trackGroup !== undefined) words.drop(`${name} is a second track_group`);
+      const name = words.readWord();
+      if (route.trackGroup !== undefined) words.dropEntry(`${name} is a second track_group`);
       else if (trackGroups.includes(name)) Object.assign(route, { trackGroup: name });
-      else reportTrackGroup(name, words);
+      else reportUndefinedTrackGroup(name, words);
     } else if (word === 'nexthop') {
-      if (route.nexthops.length > 0) words.drop('nexthop cannot follow or');
-      else Object.assign(route, { nexthops: takeNexthops(words) });
+      if (route.nexthops.length > 0) words.dropEntry('nexthop cannot follow or');
+      else Object.assign(route, { nexthops: readNexthops(words) });
       break;
-    } else if (!takeMetric(words, word, route.metrics)) Object.assign(route, takeDestination(words, word));
+    } else if (!readRouteMetric(words, word, route.metrics))
+      Object.assign(route, readDestination(words, word));
   }
-  if (!route.destination) words.drop('it has no destination');
-  return words.conclude('route') ? settle(words, route) : undefined;
+  if (!route.destination) words.dropEntry('it has no destination');
+  return words.finishEntry('route') ? finaliseRoute(words, route) : undefined;
 }
 
 /** Parses a route type that is given by name, or by a number up to 255. `brd` is short for broadcast. */
-export function routeType(word: string): string | undefined {
+export function parseRouteType(word: string): string | undefined {
   if (word === 'brd') return 'broadcast';
   if (routeTypes.includes(word)) return word;
   const number = word.startsWith('-') ? undefined : parseCNumber(word);
@@ -458,15 +474,15 @@ export function routeType(word: string): string | undefined {
 }
 
 /** Reads the destination of a route: `to DST`, `TYPE DST` or `DST`. No type may follow `to` (measured with 2.2.7). */
-function takeDestination(words: EntryWords, word: string): Partial<Draft> {
-  const type = word === 'to' ? undefined : routeType(word);
-  if (type === undefined && word !== 'to') words.back();
-  const destination = takeNetwork(words, 'destination');
+function readDestination(words: EntryWords, word: string): Partial<Draft> {
+  const type = word === 'to' ? undefined : parseRouteType(word);
+  if (type === undefined && word !== 'to') words.unreadWord();
+  const destination = readNetworkOption(words, 'destination');
   // Up to 2.3.1, a route type also turns on `add`, because both share one flag bit (measured with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
-function settle(words: EntryWords, { destination = 'default', hasType, ...route }: Draft): Route {
+function finaliseRoute(words: EntryWords, { destination = 'default', hasType, ...route }: Draft): Route {
   const { entry, family, log } = words;
   // Since 2.3.2, Keepalived gets a route's interface from the kernel, and `add` has its own flag bit (commits a205e87e
   // and 9309a4be).
@@ -474,7 +490,7 @@ function settle(words: EntryWords, { destination = 'default', hasType, ...route 
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {
     const shown = entry.directive.words.find(({ value }) => /[.:]|^default|^any$|^all$/.test(value));
-    log.say(entry, keepalivedFindings.routeNotTracked, {
+    log.reportLine(entry, keepalivedFindings.routeNotTracked, {
       summary: `the route to ${shown?.value ?? ''} is not tracked: it has no dev`,
       detail: 'Keepalived does not notice when the route is deleted or when its interface goes down.',
       help: 'add dev INTERFACE, or no_track if this is intended',
@@ -482,10 +498,10 @@ function settle(words: EntryWords, { destination = 'default', hasType, ...route 
   }
   return {
     ...route,
-    ...settleTracking(words, 'route', route, route.device),
+    ...applyTrackingRules(words, 'route', route, route.device),
     placement: hasType && !isNewer ? 'add' : route.placement,
     family: family ?? 'ipv4',
-    destination: ofFamily(destination, family),
+    destination: resolveDefaultNetwork(destination, family),
     tracked,
     from: entry,
   };

@@ -1,4 +1,4 @@
-import { cut } from '../../../grammar/directives/spec.ts';
+import { splitAtFirst } from '../../../grammar/directives/spec.ts';
 import { entryIn } from '../../../grammar/source/grouped.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
@@ -184,35 +184,37 @@ export function parseCNumber(text: string): number | undefined {
 }
 
 /** Reads the next word as a number or name. A name that only the host can resolve is kept, and gets a note. */
-export function takeNamed(words: EntryWords, space: NameSpace): NamedNumber {
-  const value = nameOrNumber(words.take(), space);
-  if (value === undefined) words.drop(`${space.what} ${words.last.value} is above ${space.high}`);
+export function readNameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
+  const value = resolveNameOrNumber(words.readWord(), space);
+  if (value === undefined) words.dropEntry(`${space.what} ${words.last.value} is above ${space.high}`);
   // A name in an iproute2 file cannot contain whitespace or #.
   else if (typeof value === 'string' && /[\s#]/.test(value))
-    words.drop(`${space.what} ${value} is not a valid name for ${space.file}`);
-  else reportNames([value], words, space);
+    words.dropEntry(`${space.what} ${value} is not a valid name for ${space.file}`);
+  else reportHostSpecificNames([value], words, space);
   return value ?? 0;
 }
 
 /** Reads realms in the form FROM/TO or TO. Returns undefined if one of the numbers is too large. */
 export function readRealms(words: EntryWords): readonly NamedNumber[] | undefined {
-  const values = cut(words.take(), '/').map((part = '') => nameOrNumber(part, routingNames.realm));
+  const values = splitAtFirst(words.readWord(), '/').map((part = '') =>
+    resolveNameOrNumber(part, routingNames.realm),
+  );
   const usable = values.filter((value) => value !== undefined);
   if (usable.length < values.length) return undefined;
-  reportNames(usable, words, routingNames.realm);
+  reportHostSpecificNames(usable, words, routingNames.realm);
   return usable;
 }
 
-function nameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
+function resolveNameOrNumber(text: string, space: NameSpace): NamedNumber | undefined {
   const number = parseCNumber(text);
   if (number !== undefined) return number <= space.high ? number : undefined;
   return entryIn(space.known, text) ?? text;
 }
 
-function reportNames(values: readonly NamedNumber[], words: EntryWords, space: NameSpace): void {
+function reportHostSpecificNames(values: readonly NamedNumber[], words: EntryWords, space: NameSpace): void {
   for (const value of values) {
     if (typeof value === 'number' || words.hasFailed) continue;
-    words.log.warn(keepalivedFindings.hostName, {
+    words.log.reportFinding(keepalivedFindings.hostName, {
       summary: `${space.what} ${value} must be a name that the host knows`,
       detail: `Keepalived looks it up in ${space.file}. If it is not there, Keepalived ${space === routingNames.transport ? 'ignores the option' : 'drops the entry'}.`,
       at: words.last.span,

@@ -1,28 +1,28 @@
-import { cut } from '../../../grammar/directives/spec.ts';
+import { splitAtFirst } from '../../../grammar/directives/spec.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import { EntryWords } from '../words/entry-words.ts';
-import { type Network, ofFamily } from '../words/ip-address.ts';
-import { readStrictWhole } from '../words/reading-log.ts';
+import { type Network, resolveDefaultNetwork } from '../words/ip-address.ts';
+import { readStrictInteger } from '../words/reading-log.ts';
 import {
+  applyTrackingRules,
   type EntryContext,
-  optionIn,
-  reportTrackGroup,
-  routeType,
-  settleTracking,
-  takeFamily,
-  takeInterface,
-  takeNetwork,
-  takeRealms,
+  findOptionReader,
+  parseRouteType,
+  readFamilyOption,
+  readInterfaceOption,
+  readNetworkOption,
+  readRealmsOption,
+  reportUndefinedTrackGroup,
 } from './route.ts';
 import {
   type NumberRange,
   parseCNumber,
   type RoutingRule,
   type RuleAction,
+  readNameOrNumber,
   routingNames,
-  takeNamed,
 } from './routing-configuration.ts';
 
 /** A routing rule whose options are still being read. */
@@ -40,65 +40,71 @@ type OptionReader = (words: EntryWords, rule: Draft) => Partial<Draft> | undefin
 
 /** The parsers of the rule options, except for track_group and actions such as goto and blackhole. */
 const options: Readonly<Record<string, OptionReader>> = {
-  inet: (words) => takeFamily(words, 'ipv4'),
-  inet6: (words) => takeFamily(words, 'ipv6'),
-  from: (words) => ({ source: takeNetwork(words, 'from', 'from ') }),
-  to: (words) => ({ destination: takeNetwork(words, 'to', 'to ') }),
+  inet: (words) => readFamilyOption(words, 'ipv4'),
+  inet6: (words) => readFamilyOption(words, 'ipv6'),
+  from: (words) => ({ source: readNetworkOption(words, 'from', 'from ') }),
+  to: (words) => ({ destination: readNetworkOption(words, 'to', 'to ') }),
   table(words, rule) {
-    const table = takeNamed(words, routingNames.table);
-    return table === 0 ? words.drop('table 0 does not exist') : act(words, rule, { kind: 'table', table });
+    const table = readNameOrNumber(words, routingNames.table);
+    return table === 0
+      ? words.dropEntry('table 0 does not exist')
+      : setRuleAction(words, rule, { kind: 'table', table });
   },
   not: () => ({ inverted: true }),
   preference(words) {
-    const text = words.take();
+    const text = words.readWord();
     const preference = parseUnsigned(text);
-    return preference === undefined ? words.drop(`preference ${text} is not a number`) : { preference };
+    return preference === undefined ? words.dropEntry(`preference ${text} is not a number`) : { preference };
   },
-  tos: (words) => ({ tos: takeNamed(words, routingNames.tos) }),
+  tos: (words) => ({ tos: readNameOrNumber(words, routingNames.tos) }),
   /** Reads a firewall mark in the form VALUE[/MASK]. An empty part means 0. */
   fwmark(words) {
-    const text = words.take();
-    const [value, mask] = cut(text, '/').map((part = '') => (part === '' ? 0 : parseUnsigned(part)));
+    const text = words.readWord();
+    const [value, mask] = splitAtFirst(text, '/').map((part = '') => (part === '' ? 0 : parseUnsigned(part)));
     if (value === undefined || (text.includes('/') && mask === undefined))
-      return words.drop(`fwmark ${text} is not a number`);
+      return words.dropEntry(`fwmark ${text} is not a number`);
     return { fwmark: { value, ...(mask !== undefined && { mask }) } };
   },
-  realms: (words) => ({ realms: takeRealms(words), needsTable: true }),
+  realms: (words) => ({ realms: readRealmsOption(words), needsTable: true }),
   suppress_prefixlength: (words) => ({
-    suppressPrefixLength: words.whole('suppress_prefixlength', 2_147_483_647),
+    suppressPrefixLength: words.readInteger('suppress_prefixlength', 2_147_483_647),
     needsTable: true,
   }),
-  suppress_ifgroup: (words) => ({ suppressGroup: takeNamed(words, routingNames.group), needsTable: true }),
-  dev: (words) => ({ incomingInterface: takeInterface(words) }),
-  oif: (words) => ({ outgoingInterface: takeInterface(words) }),
+  suppress_ifgroup: (words) => ({
+    suppressGroup: readNameOrNumber(words, routingNames.group),
+    needsTable: true,
+  }),
+  dev: (words) => ({ incomingInterface: readInterfaceOption(words) }),
+  oif: (words) => ({ outgoingInterface: readInterfaceOption(words) }),
   'tunnel-id'(words) {
-    const text = words.take();
-    if (readStrictWhole(text, 0, 2 ** 64) === undefined) return words.drop(`tunnel-id ${text} is invalid`);
+    const text = words.readWord();
+    if (readStrictInteger(text, 0, 2 ** 64) === undefined)
+      return words.dropEntry(`tunnel-id ${text} is invalid`);
     // Keepalived uses only 32 of the 64 bits of a tunnel id (measured with 2.2.7).
     return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
   },
   uidrange(words) {
-    const userIds = readRange(words.take(), 32);
-    return userIds ? { userIds } : words.drop(`uidrange ${words.last.value} is not LOW-HIGH`);
+    const userIds = readRange(words.readWord(), 32);
+    return userIds ? { userIds } : words.dropEntry(`uidrange ${words.last.value} is not LOW-HIGH`);
   },
-  l3mdev: (words, rule) => act(words, rule, { kind: 'l3mdev' }),
+  l3mdev: (words, rule) => setRuleAction(words, rule, { kind: 'l3mdev' }),
   protocol(words) {
-    const text = words.take();
-    const protocol = readStrictWhole(text, 0, 255);
+    const text = words.readWord();
+    const protocol = readStrictInteger(text, 0, 255);
     if (protocol !== undefined) return { protocol };
-    return words.doWithout(`protocol ${text}`, 'not a number from 0 to 255');
+    return words.ignoreOption(`protocol ${text}`, 'not a number from 0 to 255');
   },
   /** Reads an IP protocol as a number up to 127 (measured with 2.2.7), or as a name from /etc/protocols. */
   ipproto(words) {
-    const text = words.peek() ?? '';
+    const text = words.peekWord() ?? '';
     const isNumber = /^\s*\d/.test(text);
-    if (isNumber ? readStrictWhole(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
-      return { transport: takeNamed(words, routingNames.transport) };
-    words.take();
-    return words.doWithout(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
+    if (isNumber ? readStrictInteger(text, 0, 127) !== undefined : !/^\s*(?:-.*)?$/.test(text))
+      return { transport: readNameOrNumber(words, routingNames.transport) };
+    words.readWord();
+    return words.ignoreOption(`ipproto ${text}`, 'neither a number from 0 to 127 nor a name');
   },
-  sport: (words) => takePorts(words, 'sourcePorts', 'sport'),
-  dport: (words) => takePorts(words, 'destinationPorts', 'dport'),
+  sport: (words) => readPortRange(words, 'sourcePorts', 'sport'),
+  dport: (words) => readPortRange(words, 'destinationPorts', 'dport'),
   no_track: () => ({ tracked: false }),
 };
 
@@ -108,40 +114,41 @@ export function readRule(entry: BoundDirective, context: EntryContext): RoutingR
   const words = new EntryWords(entry, log);
   const rule: Draft = { inverted: false, tracked: isAtLeast(log.release, '2.0.1') };
   while (!words.isDone) {
-    const word = words.take();
-    const option = optionIn(options, 'rule', word);
+    const word = words.readWord();
+    const option = findOptionReader(options, 'rule', word);
     if (option) Object.assign(rule, option(words, rule));
     else if (word === 'track_group' && trackGroups) {
-      const name = words.take();
-      if (rule.trackGroup !== undefined) words.stop();
+      const name = words.readWord();
+      if (rule.trackGroup !== undefined) words.skipRemainingWords();
       else if (trackGroups.includes(name)) Object.assign(rule, { trackGroup: name });
-      else reportTrackGroup(name, words);
-    } else Object.assign(rule, takeAction(words, rule, word === 'type' ? words.take() : word));
+      else reportUndefinedTrackGroup(name, words);
+    } else Object.assign(rule, readRuleAction(words, rule, word === 'type' ? words.readWord() : word));
   }
   const { action, preference = 0 } = rule;
-  if (action?.kind === 'goto' && rule.preference === undefined) words.drop('goto needs a preference');
+  if (action?.kind === 'goto' && rule.preference === undefined) words.dropEntry('goto needs a preference');
   else if (action?.kind === 'goto' && preference >= action.preference)
-    words.drop(`goto ${action.preference} is not after its own preference ${preference}`);
-  else if (!action) words.drop('it has no action, such as table');
+    words.dropEntry(`goto ${action.preference} is not after its own preference ${preference}`);
+  else if (!action) words.dropEntry('it has no action, such as table');
   else if (rule.needsTable && action.kind !== 'table' && action.kind !== 'l3mdev')
-    words.drop('realms and suppress options are for rules with a table');
-  return words.conclude('rule') && action ? settle(words, { ...rule, action }, context) : undefined;
+    words.dropEntry('realms and suppress options are for rules with a table');
+  return words.finishEntry('rule') && action ? finaliseRule(words, { ...rule, action }, context) : undefined;
 }
 
 /** Sets the action of a rule. Keepalived drops a rule that has two actions. */
-function act(words: EntryWords, rule: Draft, action: RuleAction): Partial<Draft> | undefined {
-  return rule.action ? words.drop('it has two actions') : { action };
+function setRuleAction(words: EntryWords, rule: Draft, action: RuleAction): Partial<Draft> | undefined {
+  return rule.action ? words.dropEntry('it has two actions') : { action };
 }
 
-function takeAction(words: EntryWords, rule: Draft, word: string): Partial<Draft> | undefined {
-  if (word === 'goto') return act(words, rule, { kind: 'goto', preference: words.whole('goto') });
-  const kind = word === 'nop' ? word : routeType(word);
+function readRuleAction(words: EntryWords, rule: Draft, word: string): Partial<Draft> | undefined {
+  if (word === 'goto')
+    return setRuleAction(words, rule, { kind: 'goto', preference: words.readInteger('goto') });
+  const kind = word === 'nop' ? word : parseRouteType(word);
   if (kind === 'nop' || kind === 'blackhole' || kind === 'unreachable' || kind === 'prohibit')
-    return act(words, rule, { kind });
-  return words.drop(`'${word}' is not an option of a rule`);
+    return setRuleAction(words, rule, { kind });
+  return words.dropEntry(`'${word}' is not an option of a rule`);
 }
 
-function settle(
+function finaliseRule(
   words: EntryWords,
   { needsTable: _, source, destination, ...rule }: Draft & Pick<RoutingRule, 'action'>,
   { log, preferences }: EntryContext,
@@ -149,7 +156,7 @@ function settle(
   const { entry, family = 'ipv4' } = words;
   const preference = rule.preference ?? preferences[family]--;
   if (rule.preference === undefined) {
-    log.say(entry, keepalivedFindings.countedPreference, {
+    log.reportLine(entry, keepalivedFindings.countedPreference, {
       summary: `a rule without a preference gets ${preference}`,
       detail:
         'Keepalived counts down from 16384 through the whole file. If you add a rule above, the preferences of all later rules change.',
@@ -158,10 +165,10 @@ function settle(
   }
   return {
     ...rule,
-    ...settleTracking(words, 'rule', rule, rule.incomingInterface),
+    ...applyTrackingRules(words, 'rule', rule, rule.incomingInterface),
     family,
-    source: source && ofFamily(source, family),
-    destination: destination && ofFamily(destination, family),
+    source: source && resolveDefaultNetwork(source, family),
+    destination: destination && resolveDefaultNetwork(destination, family),
     preference,
     from: entry,
   };
@@ -175,19 +182,19 @@ function parseUnsigned(text: string): number | undefined {
 function readRange(text: string, bits: 16 | 32): NumberRange | undefined {
   const [, low, high] = /^\s*([+-]?\d+)-\s*([+-]?\d+)/.exec(text) ?? [];
   if (low === undefined || high === undefined) return undefined;
-  const wrap = (digits: string) => Number(BigInt.asUintN(bits, BigInt(digits.replace('+', ''))));
-  return { low: wrap(low), high: wrap(high) };
+  const wrapToBitWidth = (digits: string) => Number(BigInt.asUintN(bits, BigInt(digits.replace('+', ''))));
+  return { low: wrapToBitWidth(low), high: wrapToBitWidth(high) };
 }
 
 /**
  * Reads the port range of sport or dport. Keepalived ignores the option if it has a single port (measured with 2.2.7).
  */
-function takePorts(
+function readPortRange(
   words: EntryWords,
   field: 'sourcePorts' | 'destinationPorts',
   name: string,
 ): Partial<Draft> | undefined {
-  const text = words.take();
+  const text = words.readWord();
   const range = readRange(text, 16);
-  return range ? { [field]: range } : words.doWithout(`${name} ${text}`, 'not LOW-HIGH');
+  return range ? { [field]: range } : words.ignoreOption(`${name} ${text}`, 'not LOW-HIGH');
 }

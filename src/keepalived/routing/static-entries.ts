@@ -13,15 +13,15 @@ interface TrackGroup {
 }
 
 /** The static addresses, routes and rules, which exist while Keepalived runs, in every VRRP state. */
-export type StaticEntries = ReturnType<StaticReader['settle']>;
+export type StaticEntries = ReturnType<StaticReader['finaliseEntries']>;
 
 /** Reads an entry of static_ipaddress. An address that the kernel never assigns is marked as ignored. */
 function readStaticAddress(entry: BoundDirective, context: EntryContext): VirtualAddress | undefined {
   const found = readVirtualAddress(entry, context);
   if (!found || !isUnassignable(found)) return found;
   const reason = `The kernel never puts ${found.address.text} on an interface.`;
-  context.log.say(entry, keepalivedFindings.unassignableAddress, {
-    fate: reason,
+  context.log.reportLine(entry, keepalivedFindings.unassignableAddress, {
+    ignoredBecause: reason,
     summary: `no node ever has the static address ${found.address.text}`,
     detail: `${reason} The translation leaves the entry out.`,
     help: 'correct the address, or delete the entry',
@@ -59,10 +59,10 @@ export class StaticReader {
   }
 
   /** Returns the static entries, and removes unknown instances from the track groups. Call it after the last block. */
-  settle(instances: ReadonlySet<string>) {
+  finaliseEntries(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
       for (const unknown of members.filter((member) => !instances.has(member)))
-        this.context.log.say(directive, keepalivedFindings.unknownMember, {
+        this.context.log.reportLine(directive, keepalivedFindings.unknownMember, {
           summary: `track_group ${name} names ${unknown}, which is not a vrrp_instance`,
           detail: 'Keepalived ignores the name.',
           help: 'correct the name, or remove it',
@@ -84,8 +84,8 @@ export class StaticReader {
       trackGroups.push({ name, directive: block, members: members.map(({ value }) => value) });
       return;
     }
-    this.context.log.say(block, keepalivedFindings.skippedBlock, {
-      fate: `Keepalived skips the block: ${problem}.`,
+    this.context.log.reportLine(block, keepalivedFindings.skippedBlock, {
+      ignoredBecause: `Keepalived skips the block: ${problem}.`,
       summary: `this track_group is skipped: ${problem}`,
       detail: 'Keepalived skips the whole block.',
       help: 'give it a name of its own',

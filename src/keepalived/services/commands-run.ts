@@ -4,10 +4,11 @@ import type { ReadScript } from '../tracking/keepalived-calls.ts';
 /** The value of a shell condition. It is undefined if the value is known only when the script runs. */
 type Truth = boolean | undefined;
 
-const not = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
-const both = (one: Truth, other: Truth): Truth =>
+const logicalNot = (truth: Truth): Truth => (truth === undefined ? undefined : !truth);
+const logicalAnd = (one: Truth, other: Truth): Truth =>
   one === false || other === false ? false : one === undefined || other === undefined ? undefined : true;
-const either = (one: Truth, other: Truth): Truth => not(both(not(one), not(other)));
+const logicalOr = (one: Truth, other: Truth): Truth =>
+  logicalNot(logicalAnd(logicalNot(one), logicalNot(other)));
 
 /** An `if`, `case` or brace group of a shell script that is currently open. */
 interface Block {
@@ -27,8 +28,8 @@ const operator = /;;&?|;&|;|&&|\|\|?|&(?![>&\d])|$/;
  * Returns the commands that a shell script runs with the given arguments, with variables replaced. A condition that
  * compares an argument with a fixed text selects one branch. For any other condition, all branches are included.
  */
-export function linesRun(script: string, given: readonly string[]): readonly Line[] {
-  return new Run(given).follow(script);
+export function listExecutedLines(script: string, given: readonly string[]): readonly Line[] {
+  return new ScriptEvaluation(given).evaluateScript(script);
 }
 
 interface Line {
@@ -40,7 +41,7 @@ interface Line {
 const definition =
   /^[ \t]*(?:function[ \t]+)?([\w-]+)[ \t]*(?:\(\))?[ \t]*\n?[ \t]*\{(.*\}|[\s\S]*?\n[ \t]*\})[ \t]*$/gm;
 
-class Run {
+class ScriptEvaluation {
   private readonly variables: Map<string, string>;
   private readonly functions: Map<string, Line>;
   private readonly blocks: Block[] = [];
@@ -50,14 +51,14 @@ class Run {
   private status: Truth;
 
   /** @param caller - The evaluation that calls this shell function. Its variables and functions are inherited. */
-  constructor(given: readonly string[], caller?: Run) {
+  constructor(given: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
     this.functions = new Map(caller?.functions);
     for (const [index, word] of given.entries()) this.variables.set(`${index + 1}`, word);
   }
 
   /** @param before - The number of lines that precede this text in its file. */
-  follow(script: string, before = 0): readonly Line[] {
+  evaluateScript(script: string, before = 0): readonly Line[] {
     // Continued lines are joined, and empty lines are added after them to keep the line numbers correct.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
       const parts = lines.split('\\\n');
@@ -73,10 +74,10 @@ class Run {
       let rest = line.replace(/(?:^|\s)#.*/, '').trim();
       let joint = ';';
       while (rest !== '') {
-        rest = this.afterLabel(rest);
+        rest = this.consumeCaseLabel(rest);
         const { index: end, 0: next } = operator.exec(rest) ?? { index: rest.length, 0: '' };
-        this.command(this.replaced(rest.slice(0, end)), joint, before + index + 1);
-        if (next.startsWith(';') && next !== ';') this.endBranch();
+        this.evaluateCommand(this.expandVariables(rest.slice(0, end)), joint, before + index + 1);
+        if (next.startsWith(';') && next !== ';') this.endCaseBranch();
         joint = next;
         rest = rest.slice(end + next.length).trim();
       }
@@ -85,87 +86,89 @@ class Run {
   }
 
   /** Evaluates a `case` label such as `BACKUP|FAULT)` at the start of the text, and returns the text after it. */
-  private afterLabel(text: string): string {
+  private consumeCaseLabel(text: string): string {
     const block = this.blocks.at(-1);
     const [whole, label] = (block?.isBetween && /^\(?([^()]*)\)\s*/.exec(text)) || [];
     if (!block || whole === undefined || label === undefined) return text;
-    const matches = label.split('|').map((pattern) => isLike(block.subject ?? '', this.replaced(pattern)));
-    this.branch(block, matches.reduce(either));
+    const matches = label
+      .split('|')
+      .map((pattern) => matchesShellPattern(block.subject ?? '', this.expandVariables(pattern)));
+    this.enterBranch(block, matches.reduce(logicalOr));
     block.isBetween = false;
     return text.slice(whole.length);
   }
 
-  private branch(block: Block, condition: Truth): void {
-    block.runs = both(not(block.earlier), condition);
-    block.earlier = either(block.earlier, condition);
+  private enterBranch(block: Block, condition: Truth): void {
+    block.runs = logicalAnd(logicalNot(block.earlier), condition);
+    block.earlier = logicalOr(block.earlier, condition);
   }
 
-  private endBranch(): void {
+  private endCaseBranch(): void {
     const block = this.blocks.at(-1);
     if (block?.subject !== undefined) Object.assign(block, { runs: false, isBetween: true });
   }
 
-  private command(text: string, joint: string, line: number): void {
+  private evaluateCommand(text: string, joint: string, line: number): void {
     const [, first = '', more = ''] = /^(\S*)\s*(.*)$/.exec(text) ?? [];
     const top = this.blocks.at(-1);
     if (/^(?:fi|esac|\})$/.test(first)) this.blocks.pop();
     else if (first === 'case') {
       const [, subject = '', rest = ''] = /^(.*?) in\b\s*(.*)$/.exec(more) ?? [];
       this.blocks.push({ subject, runs: false, earlier: false, isBetween: true });
-      this.command(this.afterLabel(rest), ';', line);
+      this.evaluateCommand(this.consumeCaseLabel(rest), ';', line);
     } else if (first === '{') {
-      this.blocks.push({ runs: this.isNext(joint), earlier: false });
-      this.command(more, ';', line);
+      this.blocks.push({ runs: this.runsAfterOperator(joint), earlier: false });
+      this.evaluateCommand(more, ';', line);
     } else if (first === 'if') {
       this.blocks.push({ runs: true, earlier: false });
-      this.command(more, ';', line);
+      this.evaluateCommand(more, ';', line);
     } else if (first === 'elif' && top) {
-      top.runs = not(top.earlier);
-      this.command(more, ';', line);
+      top.runs = logicalNot(top.earlier);
+      this.evaluateCommand(more, ';', line);
     } else if (/^(?:then|else)$/.test(first) && top) {
-      this.branch(top, first === 'then' ? this.status : true);
-      this.command(more, ';', line);
+      this.enterBranch(top, first === 'then' ? this.status : true);
+      this.evaluateCommand(more, ';', line);
     } else if (/^(?:do|!)$/.test(first)) {
-      this.command(more, joint, line);
-      if (first === '!') this.status = not(this.status);
-    } else if (text !== '') this.simple(text, joint, line);
+      this.evaluateCommand(more, joint, line);
+      if (first === '!') this.status = logicalNot(this.status);
+    } else if (text !== '') this.evaluateSimpleCommand(text, joint, line);
   }
 
   /** True if the next command runs, given the operator before it and the result of the previous command. */
-  private isNext(joint: string): Truth {
-    return joint === '&&' ? this.status : joint === '||' ? not(this.status) : true;
+  private runsAfterOperator(joint: string): Truth {
+    return joint === '&&' ? this.status : joint === '||' ? logicalNot(this.status) : true;
   }
 
-  private simple(text: string, joint: string, line: number): void {
-    const needs = this.isNext(joint);
-    const runs = this.blocks.reduce((all, block) => both(all, block.runs), needs);
+  private evaluateSimpleCommand(text: string, joint: string, line: number): void {
+    const needs = this.runsAfterOperator(joint);
+    const runs = this.blocks.reduce((all, block) => logicalAnd(all, block.runs), needs);
     const [, name, value = ''] = /^(?:(?:export|local|readonly) )?(\w+)=(\S*)$/.exec(text) ?? [];
     const [, each, values = ''] = /^for (\w+) in (.*)$/.exec(text) ?? [];
     if (runs !== false) {
       if (name !== undefined && !value.includes('$')) this.variables.set(name, value);
       else if (each !== undefined) this.variables.set(each, values);
-      else if (this.functions.has(text.split(' ', 1)[0] ?? '')) this.call(text.split(' '));
+      else if (this.functions.has(text.split(' ', 1)[0] ?? '')) this.callShellFunction(text.split(' '));
       // Commands that only print text, or that run on another host through ssh, are left out.
       else if (!/^(?:echo|printf|logger|ssh) /.test(text)) this.found.push({ text, line });
       if (runs && /^(?:exit|return)\b/.test(text)) this.hasEnded = true;
     }
     if (needs === false) return;
-    const truth = comparisonIn(text);
-    if (joint === '&&') this.status = both(this.status, truth);
-    else if (joint === '||') this.status = either(this.status, truth);
+    const truth = evaluateComparison(text);
+    if (joint === '&&') this.status = logicalAnd(this.status, truth);
+    else if (joint === '||') this.status = logicalOr(this.status, truth);
     else this.status = truth;
   }
 
-  private call([name = '', ...given]: readonly string[]): void {
+  private callShellFunction([name = '', ...given]: readonly string[]): void {
     const called = this.functions.get(name);
-    const inside = new Run(given, this);
+    const inside = new ScriptEvaluation(given, this);
     // The function is hidden from its own body, because a recursive call would never end.
     inside.functions.delete(name);
-    if (called) this.found.push(...inside.follow(called.text, called.line));
+    if (called) this.found.push(...inside.evaluateScript(called.text, called.line));
   }
 
   /** Replaces arguments and known variables with their values, and removes quotes. */
-  private replaced(text: string): string {
+  private expandVariables(text: string): string {
     return text
       .replace(/\$\{?(\w+)(,,|\^\^)?\}?/g, (whole, name: string, letters?: string) => {
         const value = this.variables.get(name) ?? whole;
@@ -178,14 +181,14 @@ class Run {
 }
 
 /** Evaluates a single string comparison in `[ ]`, `[[ ]]` or `test`, such as `[ BACKUP = MASTER ]`. */
-function comparisonIn(text: string): Truth {
+function evaluateComparison(text: string): Truth {
   const [, left = '', sign, right = ''] = /^(?:\[\[?|test) (\S+) (==?|!=) (\S+)(?: \]\]?)?$/.exec(text) ?? [];
-  const isSame = isLike(left, right);
-  return sign === undefined ? undefined : sign === '!=' ? not(isSame) : isSame;
+  const isSame = matchesShellPattern(left, right);
+  return sign === undefined ? undefined : sign === '!=' ? logicalNot(isSame) : isSame;
 }
 
 /** Matches a text against a shell pattern. Returns undefined if either is known only when the script runs. */
-function isLike(text: string, pattern: string): Truth {
+function matchesShellPattern(text: string, pattern: string): Truth {
   if (/[$`]/.test(text + pattern) || !/^(?:[\w.*?-]|\[\w+\])*$/.test(pattern)) return undefined;
   const expression = pattern.replace(/[.*?]/g, (sign) => ({ '.': '\\.', '*': '.*', '?': '.' })[sign] ?? sign);
   return new RegExp(`^${expression}$`).test(text);
@@ -199,26 +202,26 @@ interface CommandRun {
 }
 
 /** The maximum depth of nested script calls. It stops scripts that call each other in a cycle. */
-const deepest = 4;
+const maxScriptDepth = 4;
 
 /**
  * Returns the commands that a command line runs. It follows calls into script files if copies of them are available.
  */
-export function commandsRun(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
+export function listExecutedCommands(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
   const shell = words.findIndex((word) => /^(?:\/(?:usr\/)?bin\/)?(?:ba|da|k|z)?sh$/.test(word));
   const inline = shell >= 0 && /^-\w*c$/.test(words[shell + 1] ?? '') ? words[shell + 2] : undefined;
-  if (depth === deepest) return [];
+  if (depth === maxScriptDepth) return [];
   if (inline !== undefined)
     // In `sh -c TEXT`, the word after TEXT is $0, so the arguments start one word later.
-    return linesRun(inline, words.slice(shell + 4)).flatMap(({ text }) =>
-      commandsRun(text.split(' '), read, depth + 1),
+    return listExecutedLines(inline, words.slice(shell + 4)).flatMap(({ text }) =>
+      listExecutedCommands(text.split(' '), read, depth + 1),
     );
   for (const [index, word] of words.entries()) {
     const file = word.startsWith('/') ? read(word) : undefined;
     if (!file) continue;
-    return linesRun(file.text, words.slice(index + 1)).flatMap(({ text, line }) => {
+    return listExecutedLines(file.text, words.slice(index + 1)).flatMap(({ text, line }) => {
       const at = { file: file.name, line, column: 1, endLine: line, endColumn: 1 };
-      return commandsRun(text.split(' '), read, depth + 1).map((command) => ({ at, ...command }));
+      return listExecutedCommands(text.split(' '), read, depth + 1).map((command) => ({ at, ...command }));
     });
   }
   return [{ words }];

@@ -1,6 +1,6 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
 import { type ReadScript, scriptFileOf } from '../tracking/keepalived-calls.ts';
-import { commandsRun } from './commands-run.ts';
+import { listExecutedCommands } from './commands-run.ts';
 import { foundIn, idiomOf, knownServers, unitOfProcess, wordsOf } from './service-idioms.ts';
 
 /**
@@ -25,7 +25,7 @@ export function findAskedUnit(check: Parameters<typeof idiomOf>[0]): string | un
 }
 
 function findUnitsInCommands({ argv }: VrrpScript, read: ReadScript): Set<string> {
-  const commands = commandsRun(argv, read).map(({ words }) => words.join(' '));
+  const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
   return new Set(commands.flatMap((text) => foundIn(text, (words) => findAskedUnit({ argv: words })) ?? []));
 }
 

@@ -22,7 +22,7 @@ export function unitOfProcess(name: string): string {
 }
 
 /** Groups of names for the same server: its resource agent, its systemd units and its process. */
-const alike: readonly (readonly string[])[] = [
+const serverAliases: readonly (readonly string[])[] = [
   ['apache', 'httpd', 'apache2'],
   ['mysql', 'mysqld', 'mariadb', 'mariadbd'],
   ['nfsserver', 'nfs-server', 'nfs-kernel-server', 'nfs', 'nfsd'],
@@ -33,16 +33,18 @@ const alike: readonly (readonly string[])[] = [
 ];
 
 /** The servers for which all unit and process names are listed here. */
-export const knownServers = [...alike.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
+export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
 /** Returns all names that a check or notify script may use for the service of a resource agent. */
 export function unitsOfAgent(agent: string): string[] {
   const unit = agent.replace(/^.*:/, '').replace(/\.service$/, '');
-  return [...new Set([unit, unitOfProcess(unit), ...(alike.find((names) => names.includes(unit)) ?? [])])];
+  return [
+    ...new Set([unit, unitOfProcess(unit), ...(serverAliases.find((names) => names.includes(unit)) ?? [])]),
+  ];
 }
 
 /** Returns all names of a systemd unit's service. For an instance such as `app@1`, the template name is included. */
-export function namesOf(unit: string): string[] {
+export function listServiceAliases(unit: string): string[] {
   return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }
 
@@ -72,7 +74,7 @@ const signalZero: CheckForm = {
   needs: /^(?:-0|-s 0|--signal 0)$/,
   allows: /^(?:-0|-s 0|--signal 0|-q|--quiet|-e|-x|--exact)$/,
   valued: /^(?:-s|--signal)$/,
-  of: processNamed,
+  of: recogniseProcessCheck,
 };
 
 const ping: CheckForm = {
@@ -90,13 +92,14 @@ const ping: CheckForm = {
 const checkForms: Readonly<Record<string, CheckForm>> = {
   killall: signalZero,
   pkill: signalZero,
-  pidof: { allows: /^-[sxq]+$/, of: processNamed },
+  pidof: { allows: /^-[sxq]+$/, of: recogniseProcessCheck },
   // Without -x, pgrep also matches part of a name. The check is still assumed to mean the whole name.
-  pgrep: { allows: /^-[xcl]+$|^--exact$/, of: processNamed },
+  pgrep: { allows: /^-[xcl]+$|^--exact$/, of: recogniseProcessCheck },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
     of([verb = '', name = '', ...more]) {
-      const unit = more.length === 0 && /^(?:is-active|status)$/.test(verb) ? unitNamed(name) : undefined;
+      const unit =
+        more.length === 0 && /^(?:is-active|status)$/.test(verb) ? parseServiceUnitName(name) : undefined;
       return unit === undefined ? undefined : { kind: 'service', unit, isGuess: false };
     },
   },
@@ -112,13 +115,13 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
   // A vrrp_track_process counts as a service check only if it requires at least one process and has no maximum.
   if ('quorum' in check)
     return check.quorum === 1 && check.quorumMax === undefined
-      ? processNamed(check.argv.slice(0, 1))
+      ? recogniseProcessCheck(check.argv.slice(0, 1))
       : undefined;
-  const [program = '', ...rest] = plainCommand(check.argv);
+  const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = entryIn(checkForms, program);
   if (!form) return undefined;
   const { needs, allows, valued, of } = form;
-  const { options, operands } = split(rest, valued);
+  const { options, operands } = splitOptionsAndOperands(rest, valued);
   const isKnown = options.every((option) => allows.test(option));
   return isKnown && (!needs || options.some((option) => needs.test(option)))
     ? of(operands, options)
@@ -129,7 +132,7 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
 export function asksForOther(idiom: Idiom | undefined, unit: string): boolean {
   if (idiom?.kind !== 'service') return idiom !== undefined;
   const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
-  return isSure && !namesOf(idiom.unit).some((name) => namesOf(unit).includes(name));
+  return isSure && !listServiceAliases(idiom.unit).some((name) => listServiceAliases(unit).includes(name));
 }
 
 /** A command that starts or stops one service. */
@@ -143,13 +146,13 @@ export interface ServiceCall {
  * A restart counts as a start, because the service runs afterwards. Returns undefined for a command that may do more.
  */
 export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined {
-  const [program, ...rest] = plainCommand(argv);
-  const { options, operands } = split(rest);
+  const [program, ...rest] = normaliseCommand(argv);
+  const { options, operands } = splitOptionsAndOperands(rest);
   const [verb = '', name = '', ...more] = operands;
   const isPlain = options.every((option) =>
     /^(?:-q|--quiet|--no-block|--no-pager|--no-ask-password)$/.test(option),
   );
-  const unit = unitNamed(name);
+  const unit = parseServiceUnitName(name);
   if (program !== 'systemctl' || !isPlain || more.length > 0 || unit === undefined) return undefined;
   return /^(?:re)?start$/.test(verb) ? { verb: 'start', unit } : verb === 'stop' ? { verb, unit } : undefined;
 }
@@ -158,15 +161,15 @@ export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined 
  * Returns all services that a command starts or stops. Unlike `serviceCallOf`, it accepts several services at once,
  * kill commands, containers, and combined actions such as `systemctl enable --now`.
  */
-export function serviceCallsOf(argv: readonly string[]): ServiceCall[] {
-  const [program = '', ...rest] = plainCommand(argv);
-  const { options, operands } = split(rest, /^(?:-s|--signal)$/);
+export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
+  const [program = '', ...rest] = normaliseCommand(argv);
+  const { options, operands } = splitOptionsAndOperands(rest, /^(?:-s|--signal)$/);
   // Signals such as 0, HUP and USR1 do not stop a service.
   if (options.some((option) => /^-(?:-signal[ =]|s ?)?(?:0|1|10|12|(?:SIG)?(?:HUP|USR\d))$/.test(option)))
     return [];
   if (/^p?kill(?:all)?$/.test(program)) {
     return operands.flatMap((name) => {
-      const found = processNamed([name]);
+      const found = recogniseProcessCheck([name]);
       return found?.kind === 'service' ? [{ verb: 'stop' as const, unit: found.unit }] : [];
     });
   }
@@ -176,7 +179,7 @@ export function serviceCallsOf(argv: readonly string[]): ServiceCall[] {
   const isStart = /^(?:(?:reload-or-)?re)?start$/.test(word) || (isNow && word === 'enable');
   if (!/^(?:systemctl|docker|podman)$/.test(program) || !(isStop || isStart)) return [];
   return names.flatMap((name) => {
-    const unit = unitNamed(name);
+    const unit = parseServiceUnitName(name);
     return unit === undefined ? [] : [{ verb: isStop ? 'stop' : 'start', unit }];
   });
 }
@@ -197,8 +200,8 @@ export function foundIn<T>(text: string, find: (argv: readonly string[]) => T | 
  * Normalises a command. It removes system directories and a simple `sh -c` wrapper, and rewrites `service X start` and
  * `/etc/init.d/X start` as `systemctl start X`. Returns an empty list for a command that cannot be normalised.
  */
-function plainCommand(argv: readonly string[]): readonly string[] {
-  const [program = '', ...rest] = withoutShell(argv);
+function normaliseCommand(argv: readonly string[]): readonly string[] {
+  const [program = '', ...rest] = unwrapShellCommand(argv);
   const name = /^(?:\/(?:usr\/)?s?bin\/)?([a-z]+[0-9]?)$/.exec(program)?.[1];
   const script = /^\/etc\/(?:rc\.d\/)?init\.d\/([\w.@-]+)$/.exec(program)?.[1];
   if (script === undefined && name !== 'service') return name === undefined ? [] : [name, ...rest];
@@ -206,7 +209,7 @@ function plainCommand(argv: readonly string[]): readonly string[] {
   return more.length === 0 && /^(?:start|restart|stop|status)$/.test(verb) ? ['systemctl', verb, unit] : [];
 }
 
-function withoutShell(argv: readonly string[]): readonly string[] {
+function unwrapShellCommand(argv: readonly string[]): readonly string[] {
   const [shell = '', option, text, ...more] = argv;
   if (!/^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(shell)) return argv;
   if (option !== '-c' || text === undefined || more.length > 0) return [];
@@ -217,7 +220,7 @@ function withoutShell(argv: readonly string[]): readonly string[] {
   return /^[\w\s./@:+,=-]+$/.test(bare) ? bare.split(/\s+/) : [];
 }
 
-function split(words: readonly string[], valued?: RegExp) {
+function splitOptionsAndOperands(words: readonly string[], valued?: RegExp) {
   const options: string[] = [];
   const operands: string[] = [];
   const waiting = [...words];
@@ -232,13 +235,13 @@ function split(words: readonly string[], valued?: RegExp) {
  * Returns the name of a service unit. Other unit types, options and Keepalived itself give undefined, because the
  * cluster must not run them as services.
  */
-function unitNamed(text: string): string | undefined {
+function parseServiceUnitName(text: string): string | undefined {
   const unit = text.replace(/\.service$/, '');
   return /^(?!keepalived$)[\w:@][\w:@-]*$/.test(unit) ? unit : undefined;
 }
 
 /** Recognises a check of exactly one process name. Several names would mean several services. */
-function processNamed([path = '', ...more]: readonly string[]): Idiom | undefined {
+function recogniseProcessCheck([path = '', ...more]: readonly string[]): Idiom | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
   if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;
   return { kind: 'service', unit: unitOfProcess(name), isGuess: true };

@@ -1,7 +1,7 @@
 import type { NodeConfiguration, NodeStorage, NotifyScript, StorageCommand } from '../node-configuration.ts';
 import type { ReadScript } from '../tracking/keepalived-calls.ts';
-import { commandsRun } from './commands-run.ts';
-import { serviceCallsOf, unitsOfAgent } from './service-idioms.ts';
+import { listExecutedCommands } from './commands-run.ts';
+import { parseServiceActions, unitsOfAgent } from './service-idioms.ts';
 import { parseExports, parseFstab } from './storage-files.ts';
 
 export const nfsServerUnits: readonly string[] = unitsOfAgent('nfsserver');
@@ -9,7 +9,7 @@ export const nfsServerUnits: readonly string[] = unitsOfAgent('nfsserver');
 /** Reads the storage and NFS commands in a node's notify scripts, and the node's /etc/fstab and /etc/exports. */
 export function readStorage({ instances, syncGroups }: NodeConfiguration, read: ReadScript): NodeStorage {
   const scripts = [...instances, ...syncGroups].flatMap(({ name, notifyScripts }) =>
-    notifyScripts.map((script) => [script, findCommands(script, name, read)] as const),
+    notifyScripts.map((script) => [script, findStorageCommands(script, name, read)] as const),
   );
   return {
     commands: new Map(scripts),
@@ -23,9 +23,13 @@ const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
 /** Returns the storage commands that a notify script runs, in all VRRP states together. */
-function findCommands({ event, argv }: NotifyScript, owner: string, read: ReadScript): StorageCommand[] {
+function findStorageCommands(
+  { event, argv }: NotifyScript,
+  owner: string,
+  read: ReadScript,
+): StorageCommand[] {
   const texts = [argv.join(' ')];
-  const readAndKeep: ReadScript = (path) => {
+  const readAndRememberScript: ReadScript = (path) => {
     const file = read(path);
     if (file) texts.push(file.text);
     return file;
@@ -35,15 +39,15 @@ function findCommands({ event, argv }: NotifyScript, owner: string, read: ReadSc
       ? ['MASTER', 'BACKUP', 'FAULT', 'STOP'].map((state) => [...argv, 'INSTANCE', owner, state, '100'])
       : [argv];
   const commands = calls
-    .flatMap((call) => commandsRun(call, readAndKeep))
-    .flatMap(({ words }) => classify(words));
+    .flatMap((call) => listExecutedCommands(call, readAndRememberScript))
+    .flatMap(({ words }) => classifyStorageCommand(words));
   return texts.some((text) => hiddenEffects.test(text)) ? [...commands, { kind: 'other' }] : commands;
 }
 
 /** Matches commands that do not change the system. */
 const passive = /^(?:exit|return|sleep|set|true|false|test|done|sync|mountpoint|findmnt|grep|\[\[?|:)$/;
 
-function classify(command: readonly string[]): StorageCommand[] {
+function classifyStorageCommand(command: readonly string[]): StorageCommand[] {
   const text = command.join(' ');
   const [path = '', ...words] = text.replace(/\s*(?:&>|[12]?>>?)\s*\S+/g, '').split(' ');
   const program = path.replace(/^\/(?:usr\/)?s?bin\//, '');
@@ -57,7 +61,7 @@ function classify(command: readonly string[]): StorageCommand[] {
   const [verb, resource] = operands;
   if (program === 'drbdadm' && resource !== undefined && /^(?:primary|secondary)$/.test(verb ?? ''))
     return [{ kind: 'drbd', resource }];
-  const calls = serviceCallsOf([path, ...words]);
+  const calls = parseServiceActions([path, ...words]);
   return [
     {
       kind:

@@ -7,10 +7,10 @@ import {
   type BlockContent,
   type BoundDirective,
   entriesOf,
+  getSourceOfWords,
   indentOf,
-  stretch,
 } from '../words/bound-directive.ts';
-import { type ReadingLog, readLeadingWhole, usedValue } from '../words/reading-log.ts';
+import { effectiveValueOf, type ReadingLog, readLeadingInteger } from '../words/reading-log.ts';
 import type { Definitions } from './tracked-objects.ts';
 
 /** An entry of a track_* block. */
@@ -42,15 +42,19 @@ export function readTrackLists(
   log: ReadingLog,
 ) {
   const { scripts, trackFiles, trackProcesses, vrrpBfds, misnamed } = definitions;
-  const named = (keyword: TrackKeyword, known: Parameters<typeof defined>[0], definition: string) =>
-    readTrackEntries(block, keyword, defined(known, keyword, definition, misnamed, log), log);
+  const readListOfDefinedObjects = (
+    keyword: TrackKeyword,
+    known: Parameters<typeof createDefinitionLookup>[0],
+    definition: string,
+  ) =>
+    readTrackEntries(block, keyword, createDefinitionLookup(known, keyword, definition, misnamed, log), log);
   const fileDefinition = isAtLeast(log.release, '2.1.0') ? 'track_file' : 'vrrp_track_file';
   return {
-    trackScripts: named('track_script', scripts, 'vrrp_script'),
+    trackScripts: readListOfDefinedObjects('track_script', scripts, 'vrrp_script'),
     trackInterfaces: readTrackEntries(block, 'track_interface', interfaces, log),
-    trackFiles: named('track_file', trackFiles, fileDefinition),
-    trackProcesses: named('track_process', trackProcesses, 'vrrp_track_process'),
-    trackBfds: named('track_bfd', vrrpBfds, 'bfd_instance').map(
+    trackFiles: readListOfDefinedObjects('track_file', trackFiles, fileDefinition),
+    trackProcesses: readListOfDefinedObjects('track_process', trackProcesses, 'vrrp_track_process'),
+    trackBfds: readListOfDefinedObjects('track_bfd', vrrpBfds, 'bfd_instance').map(
       (entry): TrackEntry => (vrrpBfds.get(entry.name)?.session ? entry : { ...entry, isNeverUp: true }),
     ),
   };
@@ -74,7 +78,7 @@ function readTrackEntries(
     if (!known) continue;
     const earlier = firsts.get(name);
     if (earlier && isAtLeast(log.release, '2.0.0')) {
-      log.repeated(entry, earlier, `entry ${name}`);
+      log.reportRepeatedLine(entry, earlier, `entry ${name}`);
       continue;
     }
     const read = readWeight(entry, known, keyword, log);
@@ -89,8 +93,8 @@ function readTrackEntries(
  * Suggests a fix for a malformed track entry. `NAME 5` and `NAME weight=5` become `NAME weight 5`, and several names
  * are put on separate lines.
  */
-function trackedApart({ directive }: BoundDirective): { at: Span; text: string } | undefined {
-  const found = stretch(directive, 0, directive.words.length - 1);
+function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: string } | undefined {
+  const found = getSourceOfWords(directive, 0, directive.words.length - 1);
   if (!found) return undefined;
   const { at, text } = found;
   const weighted = /^(\S+)[ \t]+(?:weight[=:][ \t]*)?([+-]?\d+)$/.exec(text);
@@ -103,7 +107,7 @@ function trackedApart({ directive }: BoundDirective): { at: Span; text: string }
 }
 
 /** Returns a function that looks up the definition of a tracked name. Only earlier definitions are found. */
-function defined(
+function createDefinitionLookup(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
   definition: string,
@@ -113,15 +117,16 @@ function defined(
   return (name, entry) => {
     const found = definitions.get(name);
     if (found && !found.isDisabled) return found;
-    if (found) log.ignore(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
+    if (found)
+      log.markIgnored(entry, `Keepalived has disabled ${definition} ${name}: it finds no such program.`);
     else if (misnamed.has(name))
-      log.ignore(
+      log.markIgnored(
         entry,
         `This release of Keepalived does not read the definition, because it expects the keyword ${definition}.`,
       );
     else
-      log.say(entry, keepalivedFindings.notTracked, {
-        fate: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
+      log.reportLine(entry, keepalivedFindings.notTracked, {
+        ignoredBecause: `No ${definition} ${name} is defined before this line: Keepalived ignores the entry.`,
         summary: `${keyword} ${name}: no such ${definition} at this point`,
         detail:
           'Keepalived finds only definitions above the entry. It ignores the entry, so the instance runs without this check.',
@@ -142,23 +147,23 @@ function readWeight(
   const hasWeight = second.value === 'weight' && third !== undefined;
   const isOdd = fourth !== undefined && fourth.value !== 'reverse' && fourth.value !== 'noreverse';
   const wrong = hasWeight ? (isOdd && strictKeywords.includes(keyword) ? fourth : undefined) : second;
-  if (wrong || !third) return reportWord(entry, wrong ?? second, keyword, log) ? known : undefined;
+  if (wrong || !third) return reportUnexpectedWord(entry, wrong ?? second, keyword, log) ? known : undefined;
   const says = isAtLeast(log.release, '2.0.18') ? fourth?.value : undefined;
   const reverse = says === 'reverse' ? true : says === 'noreverse' ? false : known.reverse;
-  return { weight: readNumber(third, known.weight, keyword, log), reverse };
+  return { weight: readWeightNumber(third, known.weight, keyword, log), reverse };
 }
 
-function readNumber(
+function readWeightNumber(
   { value: text, span }: Word,
   fallback: number,
   keyword: TrackKeyword,
   log: ReadingLog,
 ): number {
   const { min, max, taken } = trackWeights[keyword];
-  const reading = readLeadingWhole(text, -taken, taken);
-  const given = usedValue(reading);
+  const reading = readLeadingInteger(text, -taken, taken);
+  const given = effectiveValueOf(reading);
   const report = (problem: string, detail: string) =>
-    log.warn(keepalivedFindings.valueNotUsed, {
+    log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is ${problem} ${min} to ${max}`,
       detail,
       at: span,
@@ -180,17 +185,22 @@ function readNumber(
  * Reports an unexpected word in a track entry, and returns true if Keepalived keeps the entry. Up to 2.0.17, it keeps
  * scripts and interfaces regardless of what follows the name (tested with 1.3.9).
  */
-function reportWord(entry: BoundDirective, word: Word, keyword: TrackKeyword, log: ReadingLog): boolean {
+function reportUnexpectedWord(
+  entry: BoundDirective,
+  word: Word,
+  keyword: TrackKeyword,
+  log: ReadingLog,
+): boolean {
   const isLenient = keyword === 'track_script' || keyword === 'track_interface';
   const keeps = isLenient && !isAtLeast(log.release, '2.0.18');
   const reason = `'${word.value}' after ${entry.directive.words[0].value} ${keeps ? 'is ignored' : 'drops the entry'}`;
-  log.say(entry, keepalivedFindings.surplusWords, {
-    ...(!keeps && { fate: `Keepalived drops the entry: ${reason}.` }),
+  log.reportLine(entry, keepalivedFindings.surplusWords, {
+    ...(!keeps && { ignoredBecause: `Keepalived drops the entry: ${reason}.` }),
     summary: reason,
     detail: `Keepalived reads one name per line in ${keyword}; only a weight may follow.`,
     at: word.span,
     help: 'put each name on a line of its own, or write NAME weight NUMBER',
-    suggestion: trackedApart(entry),
+    suggestion: suggestTrackEntryFix(entry),
   });
   return keeps;
 }

@@ -1,20 +1,20 @@
 import { rootTable } from '../../../grammar/directives/index.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
-import { nameOf } from '../words/bind.ts';
+import { findEquivalentKeywordOfLine } from '../words/bind.ts';
 import { argumentOf, argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
-import { dropOption } from '../words/entry-words.ts';
-import { addressKey, type IpAddress, parseBareAddress } from '../words/ip-address.ts';
+import { reportIgnoredOption } from '../words/entry-words.ts';
+import { addressKey, type IpAddress, parseAddressIgnoringSuffix } from '../words/ip-address.ts';
 import {
-  allowed,
+  effectiveValueOf,
+  getAllowedRange,
   type Reading,
   type ReadingLog,
-  readLeadingWhole,
-  readLenientWhole,
-  readSecondsMs,
+  readLeadingInteger,
+  readLenientInteger,
+  readSecondsAsMs,
   readStrictDecimal,
-  readStrictWhole,
-  usedValue,
+  readStrictInteger,
 } from '../words/reading-log.ts';
 import { readVrrpScript, type VrrpScript } from './vrrp-script.ts';
 
@@ -27,36 +27,37 @@ export type TrackedProcess = NonNullable<ReturnType<typeof readTrackProcess>>;
 function readTrackFile(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
   const lines = childrenNamed(block, 'file').filter(({ directive }) => directive.words.length > 1);
-  const path = log.first({ children: lines }, 'file', (line) => ({ value: argumentOf(line) }));
-  if (path === undefined) return remove(block, `track_file ${name}`, 'it names no file', log);
+  const path = log.readFirstSetting({ children: lines }, 'file', (line) => ({ value: argumentOf(line) }));
+  if (path === undefined)
+    return reportRemovedDefinition(block, `track_file ${name}`, 'it names no file', log);
   return {
     name,
     directive: block,
     path,
     // The weight multiplies the number in the file. With weight 0, any number other than 0 means FAULT.
     ...readDefinitionWeight(block, 'track_file', log),
-    initial: readInitial(block, log),
+    initial: readInitFile(block, log),
   };
 }
 
 /** Reads init_file, the value that Keepalived writes to the file at startup. The last line and last number win. */
-function readInitial(block: BoundDirective, log: ReadingLog) {
+function readInitFile(block: BoundDirective, log: ReadingLog) {
   const lines = childrenNamed(block, 'init_file');
   const line = lines.pop();
   if (!line) return undefined;
-  for (const earlier of lines) log.ignore(earlier, 'A later init_file is used.');
+  for (const earlier of lines) log.markIgnored(earlier, 'A later init_file is used.');
   let value = 0;
   /** Without `overwrite`, Keepalived writes the value only if the file does not exist. */
   let overwrite = false;
   for (const text of argumentsOf(line)) {
     if (/^\s*[-\d]/.test(text)) {
       const negative = /^\s*-/.test(text);
-      const number = readStrictWhole(text.replace('-', ''), 0, negative ? 2_147_483_648 : 2_147_483_647);
+      const number = readStrictInteger(text.replace('-', ''), 0, negative ? 2_147_483_648 : 2_147_483_647);
       if (number === undefined)
-        dropOption(log, line, `init_file ${text}`, 'not a whole number, and 0 is written');
+        reportIgnoredOption(log, line, `init_file ${text}`, 'not a whole number, and 0 is written');
       value = number === undefined ? 0 : negative ? -number : number;
     } else if (text.trimStart() === 'overwrite') overwrite = true;
-    else dropOption(log, line, `init_file ${text}`, 'neither a number nor overwrite');
+    else reportIgnoredOption(log, line, `init_file ${text}`, 'neither a number nor overwrite');
   }
   return { value, overwrite };
 }
@@ -64,13 +65,19 @@ function readInitial(block: BoundDirective, log: ReadingLog) {
 /** Reads a vrrp_track_process block. Returns undefined if it names no process, so that Keepalived removes it. */
 function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const name = argumentOf(block);
-  const argv = log.first(block, 'process', (line) => ({ value: argumentsOf(line) }));
-  if (!argv) return remove(block, `vrrp_track_process ${name}`, 'it names no process', log);
+  const argv = log.readFirstSetting(block, 'process', (line) => ({ value: argumentsOf(line) }));
+  if (!argv) return reportRemovedDefinition(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const standard = argv.length > 1 ? 'exact' : undefined;
   /** How the arguments of the process are compared. If it is undefined, they are not compared. */
-  const argumentMatch = log.last<Match | undefined>(block, 'param_match', standard, readMatch).value;
+  const argumentMatch = log.readLastSetting<Match | undefined>(
+    block,
+    'param_match',
+    standard,
+    readParamMatch,
+  ).value;
   // The keyword `delay` sets both terminate_delay and fork_delay.
-  const delay = (keyword: string) => log.last(block, ['delay', keyword], 0, readSecondsMs).value;
+  const readDelayMs = (keyword: string) =>
+    log.readLastSetting(block, ['delay', keyword], 0, readSecondsAsMs).value;
   return {
     name,
     directive: block,
@@ -79,17 +86,17 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
     argumentMatch,
     /** True if the full command line is compared, instead of the first 15 characters of the process name. */
     fullCommand:
-      argv.length > 1 || argumentMatch !== undefined || log.flag(block, 'full_command') !== undefined,
+      argv.length > 1 || argumentMatch !== undefined || log.findFlagLine(block, 'full_command') !== undefined,
     ...readQuorum(block, log),
     ...readDefinitionWeight(block, 'vrrp_track_process', log),
-    terminateDelayMs: delay('terminate_delay'),
-    forkDelayMs: delay('fork_delay'),
+    terminateDelayMs: readDelayMs('terminate_delay'),
+    forkDelayMs: readDelayMs('fork_delay'),
   };
 }
 
 type Match = 'exact' | 'initial' | 'partial';
 
-function readMatch(line: BoundDirective): Reading<Match> {
+function readParamMatch(line: BoundDirective): Reading<Match> {
   const [word] = argumentsOf(line);
   if (word === undefined) return { value: 'exact' };
   return word === 'initial' || word === 'partial'
@@ -103,14 +110,14 @@ function readQuorum(block: BoundDirective, log: ReadingLog) {
   let quorumMax: number | undefined;
   for (const line of childrenNamed(block, 'quorum', 'quorum_max')) {
     const isLeast = line.directive.words[0].value === 'quorum';
-    const reading = readLenientWhole(line);
-    const value = usedValue(reading);
+    const reading = readLenientInteger(line);
+    const value = effectiveValueOf(reading);
     let problem = value === undefined && 'problem' in reading ? reading.problem : undefined;
     if (value !== undefined && isLeast && value > (quorumMax ?? Infinity)) problem = 'above quorum_max';
     if (value !== undefined && !isLeast && (value > 0 || quorum > 1) && value < quorum)
       problem = 'below quorum';
     if (problem !== undefined || value === undefined) {
-      log.refuse(line, problem ?? '', undefined, {
+      log.reportInvalidValue(line, problem ?? '', undefined, {
         summary: `${line.directive.words[0].value} ${argumentOf(line)}: ${problem}`,
         at: line.directive.span,
         help: 'give a quorum that is not above quorum_max',
@@ -124,9 +131,14 @@ function readQuorum(block: BoundDirective, log: ReadingLog) {
   return { quorum, quorumMax };
 }
 
-function remove(block: BoundDirective, what: string, reason: string, log: ReadingLog): undefined {
-  log.say(block, keepalivedFindings.definitionRemoved, {
-    fate: `Keepalived removes it: ${reason}.`,
+function reportRemovedDefinition(
+  block: BoundDirective,
+  what: string,
+  reason: string,
+  log: ReadingLog,
+): undefined {
+  log.reportLine(block, keepalivedFindings.definitionRemoved, {
+    ignoredBecause: `Keepalived removes it: ${reason}.`,
     summary: `${what} is removed: ${reason}`,
     detail: 'Keepalived ignores entries that name it: the instance runs without this check.',
     help: 'complete it, or delete it together with the entries that name it',
@@ -154,19 +166,19 @@ function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRu
   let used: BoundDirective | undefined;
   for (const line of childrenNamed(block, 'weight')) {
     if (line.directive.words.length === 1) {
-      log.ignore(line, 'No number follows: Keepalived logs the line and ignores it.');
+      log.markIgnored(line, 'No number follows: Keepalived logs the line and ignores it.');
       continue;
     }
     if (firstWins && weight !== fallback) {
-      if (used) log.repeated(line, used, 'weight');
+      if (used) log.reportRepeatedLine(line, used, 'weight');
       continue;
     }
-    const reading = readLeadingWhole(argumentOf(line), -limit, limit);
-    const value = usedValue(reading);
+    const reading = readLeadingInteger(argumentOf(line), -limit, limit);
+    const value = effectiveValueOf(reading);
     if ('problem' in reading) {
-      log.say(line, keepalivedFindings.valueNotUsed, {
+      log.reportLine(line, keepalivedFindings.valueNotUsed, {
         ...(value === undefined && {
-          fate: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
+          ignoredBecause: `The weight is invalid (${reading.problem}). Keepalived ignores it.`,
         }),
         summary: `weight ${argumentOf(line)}: ${reading.problem}`,
         detail: `Keepalived logs a message and uses ${value ?? fallback}.`,
@@ -183,7 +195,7 @@ function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRu
 
 /** A bfd_instance block. */
 export type BfdInstance = NonNullable<ReturnType<typeof readBfdInstance>>;
-export type BfdSession = NonNullable<ReturnType<typeof readSession>>;
+export type BfdSession = NonNullable<ReturnType<typeof readBfdSession>>;
 
 const maxNameLength = 31;
 
@@ -193,15 +205,16 @@ const maxNameLength = 31;
  */
 function readBfdInstance(
   block: BoundDirective,
-  earlier: readonly { readonly name: string; readonly session: Ends | undefined }[],
+  earlier: readonly { readonly name: string; readonly session: BfdEndpoints | undefined }[],
   log: ReadingLog,
 ) {
   const name = argumentOf(block);
   let problem: string | undefined;
   if (name.length > maxNameLength) problem = `its name is longer than ${maxNameLength} characters`;
   else if (earlier.some((other) => other.name === name)) problem = 'there is one of this name already';
-  if (problem !== undefined) return disable(block, problem, log, `Keepalived skips the block: ${problem}.`);
-  const [vrrp, checker] = [log.flag(block, 'vrrp'), log.flag(block, 'checker')];
+  if (problem !== undefined)
+    return reportDisabledBfdInstance(block, problem, log, `Keepalived skips the block: ${problem}.`);
+  const [vrrp, checker] = [log.findFlagLine(block, 'vrrp'), log.findFlagLine(block, 'checker')];
   return {
     name,
     directive: block,
@@ -210,7 +223,7 @@ function readBfdInstance(
     /** The Keepalived processes that are notified when the state of the session changes. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
     /** The settings of the session. They are undefined if the BFD process refuses them, so the session is never up. */
-    session: readSession(
+    session: readBfdSession(
       block,
       earlier.flatMap(({ session }) => session ?? []),
       log,
@@ -218,61 +231,72 @@ function readBfdInstance(
   };
 }
 
-function disable(block: BoundDirective, reason: string, log: ReadingLog, fate?: string): undefined {
-  log.say(block, keepalivedFindings.definitionRemoved, {
-    ...(fate !== undefined && { fate }),
+function reportDisabledBfdInstance(
+  block: BoundDirective,
+  reason: string,
+  log: ReadingLog,
+  ignoredBecause?: string,
+): undefined {
+  log.reportLine(block, keepalivedFindings.definitionRemoved, {
+    ...(ignoredBecause !== undefined && { ignoredBecause }),
     summary: `bfd_instance ${argumentOf(block)} is disabled: ${reason}`,
     detail: 'Keepalived opens no session. Entries that track it always see it as down.',
     help: 'correct the block, or delete it together with the entries that name it',
   });
 }
 
-interface Ends {
+interface BfdEndpoints {
   readonly neighbor: IpAddress;
   readonly source: IpAddress | undefined;
 }
 
-function readSession(block: BoundDirective, earlier: readonly Ends[], log: ReadingLog) {
+function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[], log: ReadingLog) {
   const lines = childrenNamed(block, 'neighbor_ip', 'neighbour_ip');
-  const malformed = lines.find((line) => !parseBareAddress(argumentOf(line)));
-  if (malformed) return disable(block, `${argumentOf(malformed)} is not an address`, log);
-  const neighbor = parseBareAddress(argumentOf(lines.at(-1) ?? block));
-  if (lines.length === 0 || !neighbor) return disable(block, 'it has no neighbor_ip', log);
-  const source = log.last<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
-    const value = parseBareAddress(argumentOf(line));
+  const malformed = lines.find((line) => !parseAddressIgnoringSuffix(argumentOf(line)));
+  if (malformed) return reportDisabledBfdInstance(block, `${argumentOf(malformed)} is not an address`, log);
+  const neighbor = parseAddressIgnoringSuffix(argumentOf(lines.at(-1) ?? block));
+  if (lines.length === 0 || !neighbor) return reportDisabledBfdInstance(block, 'it has no neighbor_ip', log);
+  const source = log.readLastSetting<IpAddress | undefined>(block, 'source_ip', undefined, (line) => {
+    const value = parseAddressIgnoringSuffix(argumentOf(line));
     return value ? { value } : { problem: 'not an address' };
   }).value;
   if (source && source.family !== neighbor.family)
-    return disable(block, 'source_ip and neighbor_ip are of different families', log);
-  const key = (ends: Ends) => `${addressKey(ends.neighbor)} ${ends.source ? addressKey(ends.source) : ''}`;
-  if (earlier.some((ends) => key(ends) === key({ neighbor, source })))
-    return disable(block, 'another session has its addresses', log);
-  const ttl = log.last(block, ['ttl', 'hoplimit'], neighbor.family === 'ipv4' ? 255 : 64, readNumber).value;
+    return reportDisabledBfdInstance(block, 'source_ip and neighbor_ip are of different families', log);
+  const endpointsKeyOf = (ends: BfdEndpoints) =>
+    `${addressKey(ends.neighbor)} ${ends.source ? addressKey(ends.source) : ''}`;
+  if (earlier.some((ends) => endpointsKeyOf(ends) === endpointsKeyOf({ neighbor, source })))
+    return reportDisabledBfdInstance(block, 'another session has its addresses', log);
+  const ttl = log.readLastSetting(
+    block,
+    ['ttl', 'hoplimit'],
+    neighbor.family === 'ipv4' ? 255 : 64,
+    readNumber,
+  ).value;
   // Keepalived limits max_hops to the TTL, and treats -1 as 255 (measured with 2.2.7).
-  const maxHops = log.last(block, 'max_hops', 0, readNumber).value;
+  const maxHops = log.readLastSetting(block, 'max_hops', 0, readNumber).value;
   return {
     neighbor,
     source,
-    minRxMs: log.last(block, 'min_rx', 10, readMilliseconds).value,
-    minTxMs: log.last(block, 'min_tx', 10, readMilliseconds).value,
-    idleTxMs: log.last(block, 'idle_tx', 1000, readMilliseconds).value,
-    multiplier: log.last(block, 'multiplier', 5, readNumber).value,
+    minRxMs: log.readLastSetting(block, 'min_rx', 10, readMilliseconds).value,
+    minTxMs: log.readLastSetting(block, 'min_tx', 10, readMilliseconds).value,
+    idleTxMs: log.readLastSetting(block, 'idle_tx', 1000, readMilliseconds).value,
+    multiplier: log.readLastSetting(block, 'multiplier', 5, readNumber).value,
     ttl,
     maxHops: maxHops < 0 || maxHops > ttl ? ttl : maxHops,
-    passive: log.flag(block, 'passive') !== undefined,
+    passive: log.findFlagLine(block, 'passive') !== undefined,
   };
 }
 
 function readNumber(line: BoundDirective): Reading<number> {
-  const [low, high] = allowed(line);
+  const [low, high] = getAllowedRange(line);
   const text = argumentOf(line);
-  const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictWhole(text, Math.max(0, low), high);
+  const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictInteger(text, Math.max(0, low), high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
 
 /** Reads a number of milliseconds with up to three decimal places. */
 function readMilliseconds(line: BoundDirective): Reading<number> {
-  const [low, high] = allowed(line);
+  const [low, high] = getAllowedRange(line);
   const value = readStrictDecimal(argumentOf(line), 3, low, high);
   return value === undefined ? { problem: `not a number from ${low} to ${high}` } : { value };
 }
@@ -299,7 +323,8 @@ export class Definitions {
   constructor(blocks: readonly BoundDirective[], globals: GlobalDefinitions, log: ReadingLog) {
     const misnamed = blocks.filter(
       ({ verdict, directive }) =>
-        verdict?.kind === 'unknown' && nameOf(directive, rootTable, log.release) !== undefined,
+        verdict?.kind === 'unknown' &&
+        findEquivalentKeywordOfLine(directive, rootTable, log.release) !== undefined,
     );
     this.misnamed = new Set(misnamed.map((block) => argumentOf(block)));
     this.globals = globals;
@@ -311,11 +336,11 @@ export class Definitions {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {
-      add(this.scripts, readVrrpScript(block, this.globals.scriptUser?.value, log), keyword, log);
+      addDefinition(this.scripts, readVrrpScript(block, this.globals.scriptUser?.value, log), keyword, log);
     } else if (keyword === 'track_file' || keyword === 'vrrp_track_file') {
-      add(this.trackFiles, readTrackFile(block, log), keyword, log);
+      addDefinition(this.trackFiles, readTrackFile(block, log), keyword, log);
     } else if (keyword === 'vrrp_track_process') {
-      add(this.trackProcesses, readTrackProcess(block, log), keyword, log);
+      addDefinition(this.trackProcesses, readTrackProcess(block, log), keyword, log);
     } else if (keyword === 'bfd_instance') {
       const bfd = readBfdInstance(block, this.bfdInstances, log);
       if (bfd) this.bfdInstances.push(bfd);
@@ -327,7 +352,7 @@ export class Definitions {
 /**
  * Adds a definition to the map. A second definition with the same name is reported, because Keepalived uses the first.
  */
-function add<T extends { readonly name: string; readonly directive: BoundDirective }>(
+function addDefinition<T extends { readonly name: string; readonly directive: BoundDirective }>(
   known: Map<string, T>,
   found: T | undefined,
   keyword: string,
@@ -340,8 +365,8 @@ function add<T extends { readonly name: string; readonly directive: BoundDirecti
     return;
   }
   const { name, directive } = found;
-  log.say(directive, keepalivedFindings.skippedBlock, {
-    fate: `A ${keyword} ${name} was defined before; Keepalived uses the first.`,
+  log.reportLine(directive, keepalivedFindings.skippedBlock, {
+    ignoredBecause: `A ${keyword} ${name} was defined before; Keepalived uses the first.`,
     summary: `a second ${keyword} ${name} is not used`,
     detail: `Every ${keyword.replace('vrrp_', '').replace(/^(?=script)/, 'track_')} uses the first one with this name.`,
     notes: [{ text: 'the first one is here', at: earlier.directive.directive.span }],

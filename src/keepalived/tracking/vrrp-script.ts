@@ -8,16 +8,16 @@ import {
   argumentsOf,
   type BoundDirective,
   childrenNamed,
-  stretch,
+  getSourceOfWords,
 } from '../words/bound-directive.ts';
 import {
-  allowed,
+  effectiveValueOf,
+  getAllowedRange,
+  parseSecondsAsMs,
   type Reading,
   type ReadingLog,
-  readLeadingWhole,
-  readLenientWhole,
-  readSecondsWordMs,
-  usedValue,
+  readLeadingInteger,
+  readLenientInteger,
 } from '../words/reading-log.ts';
 
 const operators = /^(?:\|\|?|&&?|;|(?:\d|&)?>>?(?:&\d|.*)|<[^<>]*|2>&1)$/;
@@ -27,7 +27,7 @@ const shells = /^(?:\/\S*\/)?(?:ba|da|k|z)?sh$/;
 const gluedRedirection = /^[\w./:-]*[\w./]>>?(?:&\d|\/[\w./-]*)?$/;
 
 /** Returns the first part of a command that needs a shell, or undefined if there is none. */
-export function shellPart(argv: readonly string[]): string | undefined {
+export function findShellSyntax(argv: readonly string[]): string | undefined {
   const [command = '', ...others] = argv;
   if (builtins.test(command)) return command;
   // The argument of `sh -c` really is passed to a shell, so it may contain shell syntax.
@@ -93,17 +93,18 @@ function unescapeAt(text: string, index: number): { text: string; length: number
   const simple = simpleEscapes[next];
   if (simple !== undefined) return { text: simple, length: 2 };
   const octal = /^[0-7]{1,3}/.exec(text.slice(index + 1, index + 4));
-  if (octal) return { text: codeText(octal[0], 8), length: 1 + octal[0].length };
+  if (octal) return { text: decodeCharacterCode(octal[0], 8), length: 1 + octal[0].length };
   // Keepalived consumes all hexadecimal digits after \x, but uses only the last two.
   const hexadecimal = next === 'x' ? /^[0-9a-fA-F]+/.exec(text.slice(index + 2)) : null;
-  if (hexadecimal) return { text: codeText(hexadecimal[0].slice(-2), 16), length: 2 + hexadecimal[0].length };
+  if (hexadecimal)
+    return { text: decodeCharacterCode(hexadecimal[0].slice(-2), 16), length: 2 + hexadecimal[0].length };
   if (next === 'c' && index + 2 < text.length) {
     return { text: String.fromCharCode(text.charCodeAt(index + 2) & 0x1f), length: 3 };
   }
   return { text: next, length: 2 };
 }
 
-function codeText(digits: string, base: number): string {
+function decodeCharacterCode(digits: string, base: number): string {
   return String.fromCharCode(Number.parseInt(digits, base) & 0xff);
 }
 
@@ -116,14 +117,14 @@ interface ScriptCall {
 
 /** Parses the command of a script directive. `line` is the whole line, including the keyword. */
 export function readScriptCall(line: string, release: Release): ScriptCall {
-  if (!isAtLeast(release, '2.0.6')) return callBeforeEscapes(line, release);
+  if (!isAtLeast(release, '2.0.6')) return readScriptCallInOldReleases(line, release);
   const isCured = isAtLeast(release, '2.3.2');
-  const [, command = '', ...rest] = (isCured ? splitLine(line) : splitScriptWords(line)) ?? [];
+  const [, command = '', ...rest] = (isCured ? splitLineKeepingEscapes(line) : splitScriptWords(line)) ?? [];
   return { argv: splitScriptWords(command) ?? [], rest };
 }
 
 /** Splits a line into words without applying escapes. Since 2.3.2, Keepalived applies them only to the command. */
-function splitLine(line: string): string[] | undefined {
+function splitLineKeepingEscapes(line: string): string[] | undefined {
   const words: string[] = [];
   let rest = line.trim();
   while (rest !== '') {
@@ -144,7 +145,7 @@ const plainCommand = /^[\w./:@%+,=\- \t]*$/;
  * run the command through a shell, so redirections, variables and quotes work (tested with 1.2.19, 1.2.24 and 1.3.9,
  * but not with 1.4).
  */
-function callBeforeEscapes(line: string, release: Release): ScriptCall {
+function readScriptCallInOldReleases(line: string, release: Release): ScriptCall {
   const words = line.match(/"[^"]*"|[^\s"]+/g) ?? [];
   const [, command = '', ...rest] = words.map((word) => word.replace(/^"(.*)"$/s, '$1'));
   const isRunByShell = !isAtLeast(release, '2.0.0') && !plainCommand.test(command);
@@ -165,7 +166,7 @@ const shellSigns = /^~|^[A-Za-z_]\w*=|\$[\w{(]|`|.[;&|]$/;
  * Keepalived then logs `cannot be accessed` or `Cannot find script` and disables the script (tested with 2.2.7).
  * Earlier releases run the command through a shell.
  */
-export function isNoProgram(command: string, release: Release): boolean {
+export function isShellOnlyCommand(command: string, release: Release): boolean {
   return isAtLeast(release, '2.0.0') && (shellWords.has(command) || shellSigns.test(command));
 }
 
@@ -185,9 +186,9 @@ export function reportDisabledCheck(
   summary: string,
   log: ReadingLog,
 ): boolean {
-  if (isNoProgram(command, log.release)) return true;
+  if (isShellOnlyCommand(command, log.release)) return true;
   if (!isAtLeast(log.release, '2.0.0') || !copiedSigns.test(command)) return false;
-  log.say(line, keepalivedFindings.checkDisabled, {
+  log.reportLine(line, keepalivedFindings.checkDisabled, {
     summary,
     detail: `Keepalived finds no program called ${command.split(/\s/, 1)[0]}${/\s/.test(command) ? '…' : ''} and disables the check.`,
     help: 'type the command again with straight quotes and plain spaces, and try the check with Keepalived first',
@@ -196,7 +197,7 @@ export function reportDisabledCheck(
 }
 
 /** Returns the path of a `</path` command, which runs no program and only tests that the file can be opened. */
-export function openedPath(command: string): string | undefined {
+export function parseInputRedirection(command: string): string | undefined {
   return /^<[ \t]*(\/.*)$/s.exec(command)?.[1];
 }
 
@@ -211,11 +212,11 @@ export type VrrpScript = NonNullable<ReturnType<typeof readVrrpScript>>;
 /** Reads a vrrp_script block. Returns undefined if it has no usable command, so that Keepalived removes it. */
 export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | undefined, log: ReadingLog) {
   const name = argumentOf(block);
-  const argv = readCommands(block, name, log);
+  const argv = readLastScriptCommand(block, name, log);
   const scriptLine = childrenNamed(block, 'script').at(-1) ?? block;
   if (!argv) {
-    log.say(block, keepalivedFindings.scriptRemoved, {
-      fate: 'Keepalived removes a vrrp_script without a command.',
+    log.reportLine(block, keepalivedFindings.scriptRemoved, {
+      ignoredBecause: 'Keepalived removes a vrrp_script without a command.',
       summary: `vrrp_script ${name} has no command that Keepalived can use`,
       detail: 'Keepalived removes it and every track_script entry that names it.',
       at: scriptLine.directive.span,
@@ -224,24 +225,27 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     return undefined;
   }
   const readInterval = (line: BoundDirective) =>
-    isAtLeast(log.release, '2.3.2') ? readDecimalInterval(line, log.release) : readWholeInterval(line);
-  const intervalMs = log.last(block, 'interval', 1000, readInterval).value;
-  const timeoutMs = log.last(block, 'timeout', 0, readInterval).value;
+    isAtLeast(log.release, '2.3.2') ? readDecimalInterval(line, log.release) : readIntegerInterval(line);
+  const intervalMs = log.readLastSetting(block, 'interval', 1000, readInterval).value;
+  const timeoutMs = log.readLastSetting(block, 'timeout', 0, readInterval).value;
   const [command = ''] = argv;
   const isDisabled = reportDisabledCheck(scriptLine, command, `vrrp_script ${name} never runs`, log);
   if (isDisabled)
-    log.ignore(block, 'Keepalived finds no program of this name, and disables the script: it has no effect.');
-  const initFail = log.flag(block, 'init_fail');
+    log.markIgnored(
+      block,
+      'Keepalived finds no program of this name, and disables the script: it has no effect.',
+    );
+  const initFail = log.findFlagLine(block, 'init_fail');
   // Since 2.0, init_fail has no effect, because the track_script entry resets it (measured with 2.0.20 to 2.4.3).
   if (initFail && !isAtLeast(log.release, '2.0.0')) {
-    log.say(initFail, keepalivedFindings.initFail, {
+    log.reportLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
       detail: 'Releases up to 1.4 apply init_fail. The translated check needs only one success.',
       help: 'after the migration, make sure that the check succeeds before a node takes over the VIPs',
     });
   }
   if (linkedDirectory.test(command) && isAtLeast(log.release, '2.3.0')) {
-    log.say(scriptLine, keepalivedFindings.symlinkedScript, {
+    log.reportLine(scriptLine, keepalivedFindings.symlinkedScript, {
       summary: `vrrp_script ${name} may have been disabled: the path of ${command} has a symbolic link`,
       detail:
         'From 2.3.0 on Keepalived disables a script that runs as root if a directory of its path is a link, as /bin usually is.',
@@ -258,9 +262,9 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     isDisabled,
     intervalMs,
     timeoutMs: timeoutMs || intervalMs,
-    rise: log.last(block, 'rise', 1, readCount).value,
-    fall: log.last(block, 'fall', 1, readCount).value,
-    weight: log.last(block, 'weight', 0, (line) => readDefinedWeight(line, log)).value,
+    rise: log.readLastSetting(block, 'rise', 1, readCount).value,
+    fall: log.readLastSetting(block, 'fall', 1, readCount).value,
+    weight: log.readLastSetting(block, 'weight', 0, (line) => readScriptWeight(line, log)).value,
     // Once a weight line has `reverse`, later weight lines do not turn it off.
     reverse:
       isAtLeast(log.release, '2.0.18') &&
@@ -269,11 +273,11 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
      * The user from the block or from script_user. If it is undefined, Keepalived uses keepalived_script if that
      * account exists, and root otherwise.
      */
-    user: log.last(block, 'user', inherited, readUser).value,
+    user: log.readLastSetting(block, 'user', inherited, readUser).value,
   };
 }
 
-const readCount = (bound: BoundDirective) => readLenientWhole(bound, 1);
+const readCount = (bound: BoundDirective) => readLenientInteger(bound, 1);
 
 /** Matches the directories that are symbolic links into /usr on nearly all current distributions. */
 const linkedDirectory = /^\/(?:bin|sbin|lib|lib64)\//;
@@ -287,18 +291,22 @@ export function readUser(bound: BoundDirective): Reading<ScriptUser> {
 }
 
 /** Returns the command of a vrrp_script. Keepalived uses the last script line that it can parse. */
-function readCommands(block: BoundDirective, name: string, log: ReadingLog): readonly string[] | undefined {
+function readLastScriptCommand(
+  block: BoundDirective,
+  name: string,
+  log: ReadingLog,
+): readonly string[] | undefined {
   let used: { readonly argv: readonly string[]; readonly line: BoundDirective } | undefined;
   for (const line of childrenNamed(block, 'script')) {
     const argv = readCommand(line, name, log);
-    if (used) log.ignore(argv ? used.line : line, 'Another script line is used.');
+    if (used) log.markIgnored(argv ? used.line : line, 'Another script line is used.');
     if (argv) used = { argv, line };
   }
   return used?.argv;
 }
 
 /** Warns that a command is not quoted, so that only its first word is the command, and suggests the quoted form. */
-export function reportUnquoted(
+export function reportUnquotedCommand(
   line: BoundDirective,
   { argv, rest }: ScriptCall,
   message: Pick<ReportDetails, 'summary' | 'detail' | 'after'>,
@@ -306,13 +314,13 @@ export function reportUnquoted(
 ): void {
   const { words } = line.directive;
   const [, , surplus] = words;
-  const found = stretch(line.directive, 1, words.length - 1);
+  const found = getSourceOfWords(line.directive, 1, words.length - 1);
   const command = [...argv, ...rest];
   // Releases up to 1.4 run every command through a shell, so the suggestion needs no `sh -c` for them.
-  const needsShell = isAtLeast(log.release, '2.0.0') && shellPart(command) !== undefined;
+  const needsShell = isAtLeast(log.release, '2.0.0') && findShellSyntax(command) !== undefined;
   const arePlain = command.every((word) => !/["'\\]/.test(word) && !(needsShell && /\s/.test(word)));
   const whole = command.map((word) => (/^\S+$/.test(word) ? word : `'${word}'`)).join(' ');
-  log.say(line, keepalivedFindings.scriptArguments, {
+  log.reportLine(line, keepalivedFindings.scriptArguments, {
     ...message,
     ...(surplus && { at: surplus.span }),
     help: needsShell
@@ -336,14 +344,19 @@ export function readCheckCommand(line: BoundDirective, owner: string, log: Readi
   const after =
     copiedSigns.test(argv[0] ?? '') && isAtLeast(log.release, '2.0.0') ? undefined : sameAfterMigration;
   if (rest.length > 0)
-    reportUnquoted(line, call, { summary: `${owner} runs only ${argv.join(' ')}`, detail, after }, log);
+    reportUnquotedCommand(
+      line,
+      call,
+      { summary: `${owner} runs only ${argv.join(' ')}`, detail, after },
+      log,
+    );
   return argv;
 }
 
 function readCommand(line: BoundDirective, name: string, log: ReadingLog): readonly string[] | undefined {
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
-  const opened = openedPath(command);
+  const opened = parseInputRedirection(command);
   // Only bash can open /dev/tcp and /dev/udp. The translated check also uses /bin/sh, so it behaves as in Keepalived.
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(opened ?? '')) return ['/bin/sh', '-c', `<${opened}`];
   if (opened !== undefined) return ['test', '-r', opened];
@@ -354,31 +367,31 @@ function readCommand(line: BoundDirective, name: string, log: ReadingLog): reado
 const noInterval: Reading<number> = { problem: 'not greater than 0', instead: 1000, shown: '1 s' };
 
 /** Reads an interval in whole seconds, as releases up to 2.3.1 do. They ignore decimals, and replace 0 with 1. */
-function readWholeInterval(bound: BoundDirective): Reading<number> {
-  const reading = readLenientWhole(bound);
-  const milliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
-  if ('value' in reading) return reading.value === 0 ? noInterval : { value: milliseconds(reading.value) };
+function readIntegerInterval(bound: BoundDirective): Reading<number> {
+  const reading = readLenientInteger(bound);
+  const toMilliseconds = (seconds: number) => Math.max(1, seconds) * 1000;
+  if ('value' in reading) return reading.value === 0 ? noInterval : { value: toMilliseconds(reading.value) };
   if (reading.instead === undefined) return reading;
-  const instead = milliseconds(reading.instead);
+  const instead = toMilliseconds(reading.instead);
   return { problem: 'not a whole number of seconds', instead, shown: `${instead / 1000} s` };
 }
 
 /** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
 function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
-  const reading = readSecondsWordMs(argumentOf(bound), 0, 4_294_000, release, 3);
+  const reading = parseSecondsAsMs(argumentOf(bound), 0, 4_294_000, release, 3);
   // Keepalived replaces 0 with 1 second, as in earlier releases.
   if ('value' in reading) return reading.value === 0 ? noInterval : reading;
   return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
 }
 
 /** Reads the weight of a vrrp_script. Keepalived logs a weight that is out of range, but still uses it. */
-function readDefinedWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
+function readScriptWeight(bound: BoundDirective, log: ReadingLog): Reading<number> {
   const text = argumentOf(bound);
-  const reading = readLeadingWhole(text, -2_147_483_648, 2_147_483_647);
-  const weight = usedValue(reading);
-  const [low, high] = allowed(bound);
+  const reading = readLeadingInteger(text, -2_147_483_648, 2_147_483_647);
+  const weight = effectiveValueOf(reading);
+  const [low, high] = getAllowedRange(bound);
   if (weight !== undefined && (weight < low || weight > high)) {
-    log.warn(keepalivedFindings.valueNotUsed, {
+    log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is outside ${low} to ${high}`,
       detail: 'Keepalived logs a message but uses the weight anyway.',
       at: argumentSpan(bound),

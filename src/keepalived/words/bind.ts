@@ -1,8 +1,8 @@
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
 import {
-  firstRelease,
+  findEquivalentKeyword,
+  firstReleaseOf,
   lookUp,
-  nameHere,
   rootTable,
   suggestElsewhere,
   suggestKeyword,
@@ -16,10 +16,10 @@ import {
   report,
   spanBetween,
 } from '../../../grammar/source/diagnostic.ts';
-import { isAtLeast, optionFor, type Release } from '../../../grammar/source/release.ts';
+import { isAtLeast, type Release, toKeepalivedOptionValue } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { BoundDirective } from './bound-directive.ts';
-import { serverHeadProblem } from './ip-address.ts';
+import { findServerHeaderProblem } from './ip-address.ts';
 
 /** A block that Keepalived has entered and not yet left. */
 interface OpenBlock {
@@ -47,18 +47,18 @@ function isServer(spec: DirectiveSpec | undefined): boolean {
   return spec?.keyword === 'virtual_server' || spec?.keyword === 'real_server';
 }
 
-function isOfAnotherProcess({ keywords }: OpenBlock): boolean {
-  return !isOfVrrp(keywords[0] ?? '');
+function belongsToNonVrrpProcess({ keywords }: OpenBlock): boolean {
+  return !isReadByVrrpProcess(keywords[0] ?? '');
 }
 
 /** True if the VRRP process reads the top-level block with this keyword. It skips other blocks by counting braces. */
-function isOfVrrp(keyword: string): boolean {
+function isReadByVrrpProcess(keyword: string): boolean {
   return /^(?:vrrp_|static_|track_|garp_group$|linkbeat_interfaces$|interface_up_down_delays$)/.test(keyword);
 }
 
 // The following functions build the messages about blocks and keywords.
 
-function badHead(directive: Directive, keyword: string, summary: string): Diagnostic {
+function reportInvalidBlockName(directive: Directive, keyword: string, summary: string): Diagnostic {
   const names = directive.words.slice(1).filter(({ value }) => value !== '{');
   const [first, last] = [names[0], names.at(-1)];
   const isOneLine = first && last && first !== last && first.span.line === last.span.line;
@@ -77,7 +77,7 @@ function badHead(directive: Directive, keyword: string, summary: string): Diagno
 }
 
 /** Builds the warning that Keepalived skips a server's block because its address is invalid. */
-function skippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
+function reportSkippedServer(directive: Directive, keyword: string, problem: string): Diagnostic {
   return report(keepalivedFindings.serverSkipped, {
     summary: `${keyword} ${problem.replace(/: .*$/, '')}`,
     detail: 'Keepalived logs a message and skips the whole block.',
@@ -87,7 +87,7 @@ function skippedServer(directive: Directive, keyword: string, problem: string): 
 }
 
 /** Builds the error for lines in the first server block if that block has neither a valid address nor a brace. */
-function linesOfNoServer(directive: Directive, keyword: string): Diagnostic {
+function reportLinesWithoutServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
     summary: `this line belongs to no ${keyword}`,
     detail: 'Keepalived crashes: the server has neither an address that it can read nor a {.',
@@ -96,7 +96,7 @@ function linesOfNoServer(directive: Directive, keyword: string): Diagnostic {
   });
 }
 
-function secondOfName(directive: Directive, earlier: Directive, key: string): Diagnostic {
+function reportDuplicateBlockName(directive: Directive, earlier: Directive, key: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second ${key} is skipped`,
     detail: 'Keepalived uses the first block with this name and ignores the second.',
@@ -106,7 +106,7 @@ function secondOfName(directive: Directive, earlier: Directive, key: string): Di
   });
 }
 
-function secondGroup(directive: Directive, earlier: Directive, path: string): Diagnostic {
+function reportSecondGroupList(directive: Directive, earlier: Directive, path: string): Diagnostic {
   return report(keepalivedFindings.skippedBlock, {
     summary: `a second group in ${path} is skipped`,
     detail: `Keepalived uses the first list. It treats the end of the second list as the end of ${path}, so the rest of that block is lost.`,
@@ -117,7 +117,7 @@ function secondGroup(directive: Directive, earlier: Directive, path: string): Di
 }
 
 /** @param taker - The earlier block that receives the lines, if Keepalived tried to skip this block. */
-function missingBrace(
+function reportMissingOpeningBrace(
   directive: Directive,
   { keywords, path }: OpenBlock,
   taker: string | undefined,
@@ -134,13 +134,13 @@ function missingBrace(
 }
 
 /** Returns the sentence that describes what Keepalived does if a keyword has no value. */
-export function fateWithoutWord(release: Release): string {
+export function describeMissingValueEffect(release: Release): string {
   return isAtLeast(release, '1.3.0')
     ? 'The keyword has no value: Keepalived exits at this line.'
     : 'The keyword has no value: Keepalived uses a default, or crashes.';
 }
 
-export function missingWord(
+export function reportMissingValue(
   directive: Directive,
   keyword: string,
   release: Release,
@@ -156,7 +156,7 @@ export function missingWord(
 }
 
 /** Builds the error for a { inside track_interface. Keepalived reads it as the name of an interface, and exits. */
-function braceAsInterface(block: Block, path: string): Diagnostic {
+function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
   return report(keepalivedFindings.fatalValue, {
     summary: `Keepalived reads { as an interface in ${path}`,
     detail: 'Keepalived exits: there is no interface of this name.',
@@ -166,7 +166,11 @@ function braceAsInterface(block: Block, path: string): Diagnostic {
 }
 
 /** Builds the warning that a block after an unknown keyword, or after a list entry, closes the surrounding block. */
-function blockClosesParent({ path, body }: OpenBlock, head: Directive, block: Block | undefined): Diagnostic {
+function reportBlockClosingParent(
+  { path, body }: OpenBlock,
+  head: Directive,
+  block: Block | undefined,
+): Diagnostic {
   const [{ value: word, span }] = head.words;
   const isList = body !== 'block';
   return report(keepalivedFindings.blockClosesParent, {
@@ -186,7 +190,7 @@ function blockClosesParent({ path, body }: OpenBlock, head: Directive, block: Bl
  * Warns about a second keyword on a line, as in `state BACKUP interface eth0`. Keepalived silently ignores it. The
  * arguments of scripts are not checked.
  */
-function surplusKeyword(
+function reportSecondKeywordOnLine(
   directive: Directive,
   spec: DirectiveSpec,
   table: DirectiveTable,
@@ -205,7 +209,7 @@ function surplusKeyword(
 }
 
 /** Builds the warning for a word before the brace of a list. For example, `track_script chk {` does not track chk. */
-function wordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
+function reportWordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
   return report(keepalivedFindings.surplusWords, {
     summary: `'${word.value}' before the { of ${spec.keyword} is ignored`,
     detail: `${spec.keyword} takes no name, and its content is between the braces.`,
@@ -229,57 +233,66 @@ interface UnknownWord {
 /**
  * Builds the warning about an unknown keyword. It suggests a spelling, or names the block where the keyword is valid.
  */
-function unknownKeyword(unknown: UnknownWord): Diagnostic {
+function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   const { directive, table, keywords, release, suggests } = unknown;
   const [word] = directive.words;
   const ofOthers = lookUp(table, word.value);
-  if (ofOthers) return ofOtherReleases(unknown, ofOthers);
-  const where = placeInWords(keywords.join('/'));
-  const meant = suggests ? whatWasMeant(unknown) : {};
-  const after = afterLoss(meant.suggestion?.text ?? word.value);
+  if (ofOthers) return reportKeywordOfOtherRelease(unknown, ofOthers);
+  const where = describeBlockPath(keywords.join('/'));
+  const meant = suggests ? suggestKeywordCorrection(unknown) : {};
+  const after = describeLostCheck(meant.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
     summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
-    detail: fateOfUnknown(release),
+    detail: describeUnknownKeywordEffect(release),
     after,
     at: word.span,
     ...meant,
   });
 }
 
-function placeInWords(block: string): string {
+function describeBlockPath(block: string): string {
   return block === '' ? 'at the top level' : `in ${block}`;
 }
 
 /** Returns the `after` sentence if the ignored keyword belongs to a check. Only a lost check affects failover. */
-function afterLoss(keyword: string): string | undefined {
+function describeLostCheck(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
 }
 
-function whatWasMeant({ directive, table, keywords, release }: UnknownWord): Partial<ReportDetails> {
+function suggestKeywordCorrection({
+  directive,
+  table,
+  keywords,
+  release,
+}: UnknownWord): Partial<ReportDetails> {
   const [{ value, span }] = directive.words;
-  const split = splitKeyword(directive, table, release);
+  const split = detectSplitKeyword(directive, table, release);
   if (split) return { at: split.at, help: `write ${split.text} as one word`, suggestion: split };
-  const name = nameOf(directive, table, release);
+  const name = findEquivalentKeywordOfLine(directive, table, release);
   if (name !== undefined) {
-    const detail = fateOfMisnamed(keywords, release);
+    const detail = describeMisnamedKeywordEffect(keywords, release);
     return { detail, help: `write '${name}' here`, suggestion: { at: span, text: name } };
   }
   const near = suggestKeyword(value, table, release);
   if (near !== undefined) return { help: `did you mean '${near}'?`, suggestion: { at: span, text: near } };
   const blocks = suggestElsewhere(value, release)
     .slice(0, 3)
-    .map(({ keyword, block }) => `'${keyword}' ${placeInWords(block)}`);
+    .map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }
 
 /** Returns the correct keyword for a line that uses the name from another release or block, if there is one. */
-export function nameOf({ words }: Directive, table: DirectiveTable, release: Release): string | undefined {
-  return nameHere(words[0].value, words.length > 1, table, release);
+export function findEquivalentKeywordOfLine(
+  { words }: Directive,
+  table: DirectiveTable,
+  release: Release,
+): string | undefined {
+  return findEquivalentKeyword(words[0].value, words.length > 1, table, release);
 }
 
 /** Detects a keyword that a space has split into two words, as in `lb _kind NAT` or `vrrp instance VI_1`. */
-function splitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
+function detectSplitKeyword({ words }: Directive, table: DirectiveTable, release: Release) {
   const [first, second] = words;
   if (!second || second.quoted || first.span.line !== second.span.line) return undefined;
   const texts = [first.value + second.value, `${first.value}_${second.value}`];
@@ -288,7 +301,7 @@ function splitKeyword({ words }: Directive, table: DirectiveTable, release: Rele
 }
 
 /** Describes how Keepalived treats an unknown keyword. Releases up to 1.2.19 do not log it. */
-function fateOfUnknown(release: Release): string {
+function describeUnknownKeywordEffect(release: Release): string {
   return isAtLeast(release, '1.2.20')
     ? 'Keepalived logs the line and ignores it.'
     : 'Keepalived ignores the line without logging it.';
@@ -298,13 +311,13 @@ function fateOfUnknown(release: Release): string {
  * Describes how Keepalived treats a keyword from another release or block. At the top level, such a keyword always
  * defines a check, so the sentence mentions the lost check.
  */
-function fateOfMisnamed(keywords: readonly string[], release: Release): string {
-  const fate = fateOfUnknown(release);
-  return keywords.length > 0 ? fate : `${fate} Instances that track it run without this check.`;
+function describeMisnamedKeywordEffect(keywords: readonly string[], release: Release): string {
+  const effect = describeUnknownKeywordEffect(release);
+  return keywords.length > 0 ? effect : `${effect} Instances that track it run without this check.`;
 }
 
 /** Builds the warning about a keyword that was added after this release, or removed before it. */
-function ofOtherReleases(
+function reportKeywordOfOtherRelease(
   { directive, keywords, table, release }: UnknownWord,
   spec: DirectiveSpec,
 ): Diagnostic {
@@ -312,19 +325,22 @@ function ofOtherReleases(
   const where = keywords.length === 0 ? '' : ` in ${keywords.join('/')}`;
   const { until } = spec;
   const isGone = until !== undefined && isAtLeast(release, until);
-  const first = firstRelease(spec.since);
+  const first = firstReleaseOf(spec.since);
   const when = isGone
     ? `was known up to ${until}`
     : `is known since ${first ?? `after ${spec.since.slice(1)}`}`;
-  const option = isGone ? optionFor(until) : first && optionFor(first);
+  const option = isGone ? toKeepalivedOptionValue(until) : first && toKeepalivedOptionValue(first);
   const other = option && `use --keepalived ${option} if the host runs such a release`;
-  const name = nameOf(directive, table, release);
+  const name = findEquivalentKeywordOfLine(directive, table, release);
   const isOnlyNew = other !== undefined && !isGone;
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
     summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
-    detail: name === undefined ? fateOfUnknown(release) : fateOfMisnamed(keywords, release),
-    after: afterLoss(word.value),
+    detail:
+      name === undefined
+        ? describeUnknownKeywordEffect(release)
+        : describeMisnamedKeywordEffect(keywords, release),
+    after: describeLostCheck(word.value),
     isMinor: isGone && name === undefined && !directive.block,
     at: word.span,
     help: [...remedy, ...(other ? [other] : [])].join(', or '),
@@ -345,7 +361,7 @@ export function bind(ast: ConfigurationAst, release: Release): Reported<readonly
  * Suggestions stop after this many unknown keywords. Such a file is not a real keepalived.conf, and the search would
  * take minutes.
  */
-const worthSuggesting = 200;
+const maxKeywordsWithSuggestions = 200;
 
 class Binder {
   private readonly release: Release;
@@ -369,7 +385,7 @@ class Binder {
   }
 
   bind(ast: ConfigurationAst): Reported<readonly BoundDirective[]> {
-    this.walk(ast.statements);
+    this.walkStatements(ast.statements);
     return { value: this.root.children, diagnostics: this.diagnostics };
   }
 
@@ -377,69 +393,74 @@ class Binder {
     return this.stack.at(-1) ?? this.root;
   }
 
-  private walk(statements: readonly Statement[]): void {
+  private walkStatements(statements: readonly Statement[]): void {
     for (const statement of statements) {
       if (statement.kind === 'stray-close') {
-        this.close(undefined);
+        this.closeBlock(undefined);
         continue;
       }
-      const unknown = statement.kind === 'directive' && this.take(statement);
+      const unknown = statement.kind === 'directive' && this.addLine(statement);
       if (!statement.block) continue;
       if (unknown) this.insideUnknown++;
-      this.open(statement.block, statement.kind === 'directive' ? statement : undefined);
-      this.walk(statement.block.statements);
-      if (statement.block.close) this.close(statement.block);
+      this.openBlock(statement.block, statement.kind === 'directive' ? statement : undefined);
+      this.walkStatements(statement.block.statements);
+      if (statement.block.close) this.closeBlock(statement.block);
       if (unknown) this.insideUnknown--;
     }
   }
 
   /** Adds one line to the current block. Returns true if its keyword is unknown. */
-  private take(directive: Directive): boolean {
+  private addLine(directive: Directive): boolean {
     const keyword = directive.words[0].value;
-    if (this.frame.awaitsBrace) this.goOnWithoutBrace(directive);
-    if (this.stack[1]?.leftByVrrp && isOfVrrp(keyword) && lookUp(rootTable, keyword, this.release))
+    if (this.frame.awaitsBrace) this.continueWithoutBrace(directive);
+    if (this.stack[1]?.leftByVrrp && isReadByVrrpProcess(keyword) && lookUp(rootTable, keyword, this.release))
       this.stack.splice(1);
     const { frame } = this;
     if (frame.skipped !== undefined) {
-      this.add(frame, directive, keyword, { verdict: { kind: 'ignored', reason: frame.skipped } });
+      this.addBoundDirective(frame, directive, keyword, {
+        verdict: { kind: 'ignored', reason: frame.skipped },
+      });
       return false;
     }
     if (keyword === '}' && (frame.body === 'block' || directive.words.length === 1)) {
-      this.add(frame, directive, keyword, { verdict: { kind: 'ignored', reason: quotedEnd } });
-      this.close(undefined);
+      this.addBoundDirective(frame, directive, keyword, { verdict: { kind: 'ignored', reason: quotedEnd } });
+      this.closeBlock(undefined);
       return false;
     }
     if (frame.body !== 'block') {
       const text = directive.words.map((word) => word.value).join(' ');
-      this.add(frame, directive, text, { kind: 'entry', ...(frame.spec && { spec: frame.spec }) });
+      this.addBoundDirective(frame, directive, text, {
+        kind: 'entry',
+        ...(frame.spec && { spec: frame.spec }),
+      });
       return false;
     }
     const spec = lookUp(frame.table, keyword, this.release);
     if (!spec) {
-      const reason = `Keepalived has no keyword with this name ${placeInWords(frame.keywords.join('/'))} and ignores the line.`;
-      this.add(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
+      const reason = `Keepalived has no keyword with this name ${describeBlockPath(frame.keywords.join('/'))} and ignores the line.`;
+      this.addBoundDirective(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });
       if (this.insideUnknown === 0 && this.diagnostics.length < findingsPerStage) {
-        const suggests = ++this.unknownKeywords <= worthSuggesting;
-        this.diagnostics.push(unknownKeyword({ directive, ...frame, release: this.release, suggests }));
+        const suggests = ++this.unknownKeywords <= maxKeywordsWithSuggestions;
+        this.diagnostics.push(reportUnknownKeyword({ directive, ...frame, release: this.release, suggests }));
       }
       return true;
     }
-    this.takeKnown(frame, directive, spec);
+    this.addKnownKeyword(frame, directive, spec);
     return false;
   }
 
   /** Handles a block without an opening brace. Keepalived logs the missing brace and continues inside the block. */
-  private goOnWithoutBrace(directive: Directive): void {
+  private continueWithoutBrace(directive: Directive): void {
     const { frame } = this;
     frame.awaitsBrace = false;
-    if (this.stack.length === 2 && isOfAnotherProcess(frame)) frame.leftByVrrp = true;
+    if (this.stack.length === 2 && belongsToNonVrrpProcess(frame)) frame.leftByVrrp = true;
     const isSkipped = frame.skipped !== undefined && frame.spec?.keyword !== 'group';
-    const before = isSkipped ? this.blockBefore(frame) : undefined;
-    this.diagnostics.push(missingBrace(directive, frame, before?.path));
-    if (isSkipped) this.goOnInstead(directive, frame, before);
+    const before = isSkipped ? this.findPreviousBlockOfSameKind(frame) : undefined;
+    this.diagnostics.push(reportMissingOpeningBrace(directive, frame, before?.path));
+    if (isSkipped) this.continueInPreviousBlock(directive, frame, before);
   }
 
-  private blockBefore({ spec }: OpenBlock): BoundDirective | undefined {
+  private findPreviousBlockOfSameKind({ spec }: OpenBlock): BoundDirective | undefined {
     return this.stack
       .at(-2)
       ?.children.findLast((bound) => bound.directive.words[0].value === spec?.keyword && !bound.verdict);
@@ -449,7 +470,11 @@ class Binder {
    * Handles a block that Keepalived tries to skip, but that has no opening brace (measured with 2.2.7). Its lines are
    * added to the previous block of the same kind. If there is no such block, Keepalived writes to invalid memory.
    */
-  private goOnInstead(directive: Directive, skipped: OpenBlock, before: BoundDirective | undefined): void {
+  private continueInPreviousBlock(
+    directive: Directive,
+    skipped: OpenBlock,
+    before: BoundDirective | undefined,
+  ): void {
     const { skipped: _, ...frame } = skipped;
     if (before)
       this.stack.splice(-1, 1, {
@@ -458,30 +483,30 @@ class Binder {
         children: before.children as BoundDirective[],
       });
     else if (isServer(frame.spec))
-      this.diagnostics.push(linesOfNoServer(directive, frame.spec?.keyword ?? ''));
+      this.diagnostics.push(reportLinesWithoutServer(directive, frame.spec?.keyword ?? ''));
     else this.stack.splice(-1, 1, frame);
   }
 
-  private takeKnown(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
-    const skipped = this.headProblem(directive, spec);
-    const given = spec.body === 'nothing' ? directive.words.length - 1 : namesOf(directive).length;
+  private addKnownKeyword(frame: OpenBlock, directive: Directive, spec: DirectiveSpec): void {
+    const skipped = this.checkBlockHeader(directive, spec);
+    const given = spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
     const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
     // Keepalived drops a script with an unclosed quote, and does not treat it as a missing value.
     const isUnsplit = spec.type === 'script' && directive.unterminatedQuote !== undefined;
     const lacksWord = given < spec.minArgs && !isUnsplit;
-    const reason = skipped ?? (lacksWord ? fateWithoutWord(this.release) : undefined);
+    const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
     const verdict = reason === undefined ? {} : { verdict: { kind: 'ignored', reason } as const };
-    const bound = this.add(frame, directive, heads.join(' '), { spec, children, ...verdict });
+    const bound = this.addBoundDirective(frame, directive, heads.join(' '), { spec, children, ...verdict });
     if (skipped === undefined && lacksWord)
-      this.diagnostics.push(missingWord(directive, spec.keyword, this.release, spec.args));
+      this.diagnostics.push(reportMissingValue(directive, spec.keyword, this.release, spec.args));
     if (spec.body === 'nothing') {
-      const surplus = surplusKeyword(directive, spec, frame.table, this.release);
+      const surplus = reportSecondKeywordOnLine(directive, spec, frame.table, this.release);
       if (surplus) this.diagnostics.push(surplus);
       return;
     }
-    const [name] = namesOf(directive);
-    if (name && spec.args === undefined) this.diagnostics.push(wordBeforeBrace(spec, name));
+    const [name] = getBlockArguments(directive);
+    if (name && spec.args === undefined) this.diagnostics.push(reportWordBeforeBrace(spec, name));
     this.stack.push({
       table: spec.children ?? [],
       body: spec.body,
@@ -494,7 +519,7 @@ class Binder {
     });
   }
 
-  private add(
+  private addBoundDirective(
     frame: OpenBlock,
     directive: Directive,
     label: string,
@@ -507,7 +532,7 @@ class Binder {
     return bound;
   }
 
-  private open(block: Block, head: Directive | undefined): void {
+  private openBlock(block: Block, head: Directive | undefined): void {
     const { frame } = this;
     if (frame.awaitsBrace) {
       frame.awaitsBrace = false;
@@ -518,18 +543,18 @@ class Binder {
     } else if (head) {
       frame.spilled ??= head;
       if (frame.spec?.keyword === 'track_interface')
-        this.diagnostics.push(braceAsInterface(block, frame.path));
+        this.diagnostics.push(reportBraceReadAsInterface(block, frame.path));
     }
   }
 
-  private close(block: Block | undefined): void {
+  private closeBlock(block: Block | undefined): void {
     const { frame } = this;
     if (this.stack.length === 1) return;
     if (frame.block !== block && frame.spilled)
-      this.diagnostics.push(blockClosesParent(frame, frame.spilled, block));
+      this.diagnostics.push(reportBlockClosingParent(frame, frame.spilled, block));
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
-    if (!isOfAnotherProcess(this.stack[1] ?? frame)) return;
+    if (!belongsToNonVrrpProcess(this.stack[1] ?? frame)) return;
     // The VRRP process only counts the braces of blocks that belong to other processes. For the VRRP process, such a
     // block therefore ends exactly where its braces are balanced.
     const outermost = this.stack[1];
@@ -539,18 +564,18 @@ class Binder {
   }
 
   /** Returns the reason why Keepalived skips a whole block, or undefined if it reads the block. */
-  private headProblem(directive: Directive, spec: DirectiveSpec): string | undefined {
-    if (spec.keyword === 'group') return this.repeatedGroup(directive);
+  private checkBlockHeader(directive: Directive, spec: DirectiveSpec): string | undefined {
+    if (spec.keyword === 'group') return this.checkRepeatedGroup(directive);
     if (isServer(spec)) {
-      const problem = serverHeadProblem(directive);
-      if (problem !== undefined) this.diagnostics.push(skippedServer(directive, spec.keyword, problem));
+      const problem = findServerHeaderProblem(directive);
+      if (problem !== undefined) this.diagnostics.push(reportSkippedServer(directive, spec.keyword, problem));
       return problem;
     }
     if (spec.keyword !== 'vrrp_instance' && spec.keyword !== 'vrrp_sync_group') return undefined;
-    const [name, surplus] = namesOf(directive);
+    const [name, surplus] = getBlockArguments(directive);
     if (!name || surplus) {
       const problem = `${spec.keyword} ${name ? 'with more than one' : 'without a'} name is skipped as a whole`;
-      this.diagnostics.push(badHead(directive, spec.keyword, `a ${problem}`));
+      this.diagnostics.push(reportInvalidBlockName(directive, spec.keyword, `a ${problem}`));
       return `A ${problem}.`;
     }
     const key = `${spec.keyword} ${name.value}`;
@@ -559,18 +584,18 @@ class Binder {
       this.names.set(key, directive);
       return undefined;
     }
-    this.diagnostics.push(secondOfName(directive, earlier, key));
+    this.diagnostics.push(reportDuplicateBlockName(directive, earlier, key));
     return `A second ${spec.keyword} of the name ${name.value} is skipped as a whole.`;
   }
 
   /** Reports a second `group` list in a block. Keepalived skips it, together with the rest of the surrounding block. */
-  private repeatedGroup(directive: Directive): string | undefined {
+  private checkRepeatedGroup(directive: Directive): string | undefined {
     const { children, path } = this.frame;
     const earlier = children.find(
       (child) => child.directive.words[0].value === 'group' && child.children.length > 0,
     );
     if (!earlier) return undefined;
-    this.diagnostics.push(secondGroup(directive, earlier.directive, path));
+    this.diagnostics.push(reportSecondGroupList(directive, earlier.directive, path));
     return 'A second group block is skipped as a whole.';
   }
 }
@@ -579,7 +604,7 @@ class Binder {
  * Returns the words after a block's keyword. Keepalived treats a final { as a brace even in quotes (measured with
  * 2.2.7).
  */
-function namesOf({ words }: Directive): readonly Word[] {
+function getBlockArguments({ words }: Directive): readonly Word[] {
   return words.at(-1)?.value === '{' ? words.slice(1, -1) : words.slice(1);
 }
 

@@ -53,11 +53,13 @@ export type BlockContent = Pick<BoundDirective, 'children'>;
  * Returns the lines of a block that have one of the keywords, in file order. Lines that Keepalived skips are left out.
  */
 export function childrenNamed({ children }: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
-  const byKeyword = indexes.get(children) ?? indexed(children);
+  const byKeyword = indexes.get(children) ?? indexChildrenByKeyword(children);
   const [only] = keywords;
   if (only !== undefined && keywords.length === 1) return [...(byKeyword.get(only) ?? [])];
   if (!keywords.some((keyword) => byKeyword.has(keyword))) return [];
-  return children.filter((child) => isRead(child) && keywords.includes(child.directive.words[0].value));
+  return children.filter(
+    (child) => isUsedKeywordLine(child) && keywords.includes(child.directive.words[0].value),
+  );
 }
 
 /**
@@ -66,13 +68,18 @@ export function childrenNamed({ children }: BlockContent, ...keywords: readonly 
  */
 const indexes = new WeakMap<readonly BoundDirective[], ReadonlyMap<string, readonly BoundDirective[]>>();
 
-function indexed(children: readonly BoundDirective[]): ReadonlyMap<string, readonly BoundDirective[]> {
-  const byKeyword = groupedBy(children.filter(isRead), ({ directive }) => directive.words[0].value);
+function indexChildrenByKeyword(
+  children: readonly BoundDirective[],
+): ReadonlyMap<string, readonly BoundDirective[]> {
+  const byKeyword = groupedBy(
+    children.filter(isUsedKeywordLine),
+    ({ directive }) => directive.words[0].value,
+  );
   indexes.set(children, byKeyword);
   return byKeyword;
 }
 
-function isRead({ kind, verdict }: BoundDirective): boolean {
+function isUsedKeywordLine({ kind, verdict }: BoundDirective): boolean {
   return kind === 'keyword' && !verdict;
 }
 
@@ -84,23 +91,23 @@ export function entriesOf(bound: BlockContent, ...keywords: readonly string[]): 
 }
 
 /** Returns the word as it is written in the file, or undefined if it comes from an expanded definition. */
-export function sourceText({ value, quoted, span }: Word): string | undefined {
+export function sourceTextOf({ value, quoted, span }: Word): string | undefined {
   const text = quoted ? `"${value}"` : value;
   return span.line === span.endLine && span.endColumn - span.column === text.length ? text : undefined;
 }
 
 /** Returns the position and source text of consecutive words, or undefined if they are not written so in the file. */
-export function stretch({ text, words }: Directive, first: number, last: number) {
+export function getSourceOfWords({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];
   if (!from || !to || from.span.file !== to.span.file || from.span.line !== to.span.line) return undefined;
   const at = spanBetween(from.span, to.span);
-  const start = offsetOf(words, first, text);
+  const start = findWordOffset(words, first, text);
   const stretchText = text.slice(start, start + at.endColumn - at.column);
-  const isWhole = words.slice(first, last + 1).every((word) => sourceText(word) !== undefined);
-  return isWhole && stretchText.endsWith(sourceText(to) ?? '') ? { at, text: stretchText } : undefined;
+  const isWhole = words.slice(first, last + 1).every((word) => sourceTextOf(word) !== undefined);
+  return isWhole && stretchText.endsWith(sourceTextOf(to) ?? '') ? { at, text: stretchText } : undefined;
 }
 
-function offsetOf(words: readonly Word[], index: number, text: string): number {
+function findWordOffset(words: readonly Word[], index: number, text: string): number {
   let offset = 0;
   for (const [position, word] of words.entries()) {
     const found = text.indexOf(word.quoted ? `"${word.value}"` : word.value, offset);

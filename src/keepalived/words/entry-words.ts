@@ -1,21 +1,21 @@
 import type { Word } from '../../../grammar/ast/nodes.ts';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { fateWithoutWord, missingWord } from './bind.ts';
+import { describeMissingValueEffect, reportMissingValue } from './bind.ts';
 import type { BoundDirective } from './bound-directive.ts';
 import { type Family, type IpAddress, type Network, parseIpAddress, readNetwork } from './ip-address.ts';
-import { type ReadingLog, readStrictWhole } from './reading-log.ts';
+import { type ReadingLog, readStrictInteger } from './reading-log.ts';
 
 /** Reports that Keepalived ignores an entry. */
-export function dropEntry(
+export function reportDroppedEntry(
   log: ReadingLog,
   entry: BoundDirective,
   kind: string,
   reason: string,
   at: Span = entry.directive.span,
 ): void {
-  log.say(entry, keepalivedFindings.entryDropped, {
-    fate: `Keepalived drops the ${kind}: ${reason}.`,
+  log.reportLine(entry, keepalivedFindings.entryDropped, {
+    ignoredBecause: `Keepalived drops the ${kind}: ${reason}.`,
     summary: `this ${kind} is dropped: ${reason}`,
     detail: `Keepalived logs the ${kind} and ignores it.`,
     at,
@@ -24,8 +24,13 @@ export function dropEntry(
 }
 
 /** Reports that Keepalived uses an entry but ignores something in it. */
-export function dropOption(log: ReadingLog, entry: BoundDirective, what: string, reason: string): void {
-  log.warn(keepalivedFindings.optionDropped, {
+export function reportIgnoredOption(
+  log: ReadingLog,
+  entry: BoundDirective,
+  what: string,
+  reason: string,
+): void {
+  log.reportFinding(keepalivedFindings.optionDropped, {
     summary: `${what} is not used: ${reason}`,
     detail: 'Keepalived logs a message and uses the rest of the entry.',
     at: entry.directive.span,
@@ -34,9 +39,9 @@ export function dropOption(log: ReadingLog, entry: BoundDirective, what: string,
 }
 
 /** Reports that Keepalived ignores a setting because of another one. */
-export function takeBack(line: BoundDirective, reason: string, log: ReadingLog): undefined {
-  log.say(line, keepalivedFindings.withoutEffect, {
-    fate: `Keepalived ignores it: ${reason}.`,
+export function reportSettingWithoutEffect(line: BoundDirective, reason: string, log: ReadingLog): undefined {
+  log.reportLine(line, keepalivedFindings.withoutEffect, {
+    ignoredBecause: `Keepalived ignores it: ${reason}.`,
     summary: `${line.directive.words[0].value} has no effect: ${reason}`,
     detail: 'Keepalived logs a message and ignores it.',
     help: 'delete the line, or the setting that excludes it',
@@ -83,11 +88,11 @@ export class EntryWords {
     return this.words[Math.min(this.index, this.words.length) - 1] ?? this.entry.directive.words[0];
   }
 
-  peek(): string | undefined {
+  peekWord(): string | undefined {
     return this.words[this.index]?.value;
   }
 
-  take(): string {
+  readWord(): string {
     const word = this.words[this.index];
     if (!word) this.failure ??= { lacksWordAfter: this.last };
     this.index++;
@@ -95,72 +100,74 @@ export class EntryWords {
   }
 
   /** Consumes the next word if it equals `text`, and returns true in that case. */
-  takeIf(text: string): boolean {
-    const isNext = this.peek() === text;
+  consumeWordIf(text: string): boolean {
+    const isNext = this.peekWord() === text;
     if (isNext) this.index++;
     return isNext;
   }
 
   /** Moves back by one word, so that the last word is read again. */
-  back(): void {
+  unreadWord(): void {
     this.index--;
   }
 
-  skip(): void {
+  skipWord(): void {
     this.index++;
   }
 
   /** Skips all remaining words of the entry. */
-  stop(): void {
+  skipRemainingWords(): void {
     this.index = this.words.length;
   }
 
-  drop(reason: string): undefined {
+  dropEntry(reason: string): undefined {
     this.failure ??= { reason, at: this.last };
   }
 
   /** Reads the next word as a decimal number from 0 to `high`. Any other word drops the entry. */
-  whole(what: string, high = 4_294_967_295): number {
-    const text = this.take();
-    const value = readStrictWhole(text, 0, high);
-    if (value === undefined) this.drop(`${what} ${text} is not a number from 0 to ${high}`);
+  readInteger(what: string, high = 4_294_967_295): number {
+    const text = this.readWord();
+    const value = readStrictInteger(text, 0, high);
+    if (value === undefined) this.dropEntry(`${what} ${text} is not a number from 0 to ${high}`);
     return value ?? 0;
   }
 
   /** Reads the next word as an IP address without a prefix length. Any other word drops the entry. */
-  address(what: string): IpAddress | undefined {
-    const text = this.take();
+  readAddress(what: string): IpAddress | undefined {
+    const text = this.readWord();
     const address = parseIpAddress(text);
-    if (!address) this.drop(`${what} ${text} is not an address`);
+    if (!address) this.dropEntry(`${what} ${text} is not an address`);
     return address;
   }
 
-  network(what: string): Network | 'default' | undefined {
-    const text = this.take();
+  readNetwork(what: string): Network | 'default' | undefined {
+    const text = this.readWord();
     const network = readNetwork(text, this.last, this.log);
-    if (!network) this.drop(`${what} ${text} is not an address`);
+    if (!network) this.dropEntry(`${what} ${text} is not an address`);
     return network;
   }
 
   /** Sets the address family of the entry. If the entry already has the other family, it is dropped. */
-  agreeOn(family: Family | undefined): void {
+  requireAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
-    else this.drop('it mixes IPv4 and IPv6');
+    else this.dropEntry('it mixes IPv4 and IPv6');
   }
 
   /** Reports that Keepalived ignores an option but keeps the entry. */
-  doWithout(what: string, reason: string): undefined {
-    dropOption(this.log, this.entry, what, reason);
+  ignoreOption(what: string, reason: string): undefined {
+    reportIgnoredOption(this.log, this.entry, what, reason);
   }
 
   /** Reports the recorded failure, if there is one. Returns true if Keepalived uses the entry. */
-  conclude(kind: string): boolean {
+  finishEntry(kind: string): boolean {
     if (!this.failure) return true;
     if ('lacksWordAfter' in this.failure) {
-      this.log.ignore(this.entry, fateWithoutWord(this.log.release));
-      this.log.add(missingWord(this.entry.directive, this.failure.lacksWordAfter.value, this.log.release));
-    } else dropEntry(this.log, this.entry, kind, this.failure.reason, this.failure.at.span);
+      this.log.markIgnored(this.entry, describeMissingValueEffect(this.log.release));
+      this.log.addDiagnostic(
+        reportMissingValue(this.entry.directive, this.failure.lacksWordAfter.value, this.log.release),
+      );
+    } else reportDroppedEntry(this.log, this.entry, kind, this.failure.reason, this.failure.at.span);
     return false;
   }
 }

@@ -1,8 +1,8 @@
 import type { Directive, Word } from '../../../grammar/ast/nodes.ts';
-import { cut } from '../../../grammar/directives/spec.ts';
+import { splitAtFirst } from '../../../grammar/directives/spec.ts';
 import type { Span } from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { type ReadingLog, readLeadingWhole, usedValue } from './reading-log.ts';
+import { effectiveValueOf, type ReadingLog, readLeadingInteger } from './reading-log.ts';
 
 export type Family = 'ipv4' | 'ipv6';
 
@@ -22,7 +22,7 @@ export function parseIpAddress(text: string): IpAddress | undefined {
 }
 
 /** Parses an address and ignores a following prefix length or range, as in `10.0.0.1/24` or `10.0.0.1-9`. */
-export function parseBareAddress(text: string): IpAddress | undefined {
+export function parseAddressIgnoringSuffix(text: string): IpAddress | undefined {
   const end = text.search(text.includes('-') ? '-' : '/');
   return parseIpAddress(end < 0 ? text : text.slice(0, end));
 }
@@ -75,8 +75,8 @@ function parseIpv6(text: string): bigint | undefined {
   const halves = text.split('::');
   if (halves.length > 2) return undefined;
   const [head = '', tail] = halves;
-  const front = groupsOf(head);
-  const back = tail === undefined ? [] : groupsOf(tail);
+  const front = parseIpv6Groups(head);
+  const back = tail === undefined ? [] : parseIpv6Groups(tail);
   if (!front || !back) return undefined;
   const missing = 8 - front.length - back.length;
   if (tail === undefined ? missing !== 0 : missing < 1) return undefined;
@@ -84,7 +84,7 @@ function parseIpv6(text: string): bigint | undefined {
   return groups.reduce((value, group) => (value << 16n) | BigInt(group), 0n);
 }
 
-function groupsOf(text: string): number[] | undefined {
+function parseIpv6Groups(text: string): number[] | undefined {
   if (text === '') return [];
   const parts = text.split(':');
   const groups: number[] = [];
@@ -121,7 +121,7 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
   if (['default', 'any', 'all'].includes(text)) return 'default';
   // Releases up to 2.0.7 wrote `inet6 default` as `default6`.
   if (text === 'default6') return { family: 'ipv6', prefixLength: 0 };
-  const [host, length] = cut(text, '/');
+  const [host, length] = splitAtFirst(text, '/');
   const address = parseIpAddress(host);
   if (!address) return undefined;
   const { family } = address;
@@ -142,11 +142,11 @@ export function readPrefixLength(
   log: ReadingLog,
   isHeld = false,
 ): number {
-  const reading = readLeadingWhole(text, 0, bitsOf(family));
-  const used = usedValue(reading) ?? bitsOf(family);
+  const reading = readLeadingInteger(text, 0, bitsOf(family));
+  const used = effectiveValueOf(reading) ?? bitsOf(family);
   const isFatal = isHeld && used === 0 && !/^\+?0+$/.test(text);
   if (isFatal || 'problem' in reading) {
-    log.warn(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
+    log.reportFinding(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {
       summary: `/${text} is not a prefix length`,
       detail: isFatal
         ? 'Keepalived would use /0, which makes every address local.'
@@ -159,7 +159,7 @@ export function readPrefixLength(
 }
 
 /** Turns `default` into a /0 network of the entry's address family, or of IPv4 if the entry has no family. */
-export function ofFamily(network: Network | 'default', family: Family | undefined): Network {
+export function resolveDefaultNetwork(network: Network | 'default', family: Family | undefined): Network {
   return network === 'default' ? { family: family ?? 'ipv4', prefixLength: 0 } : network;
 }
 
@@ -171,24 +171,24 @@ export interface ServerAddress {
 
 /** Parses the `ADDR [PORT]` of a server. Returns undefined if it is invalid. Port 0 is the same as no port. */
 export function readServerAddress(address: string, port?: string): ServerAddress | undefined {
-  const parsed = parseBareAddress(address);
+  const parsed = parseAddressIgnoringSuffix(address);
   if (port === undefined || /^0*$/.test(port)) return parsed && { address: parsed, port: 0 };
-  const value = usedValue(readLeadingWhole(port, 1, 65_535));
+  const value = effectiveValueOf(readLeadingInteger(port, 1, 65_535));
   return parsed && value !== undefined ? { address: parsed, port: value } : undefined;
 }
 
 /** Parses a firewall mark. Like Keepalived, it ignores any characters after the leading digits. */
-export function readMark(text: string): number | undefined {
-  return usedValue(readLeadingWhole(text, 0, 4_294_967_295));
+export function readFirewallMark(text: string): number | undefined {
+  return effectiveValueOf(readLeadingInteger(text, 0, 4_294_967_295));
 }
 
 /** Returns the reason why Keepalived skips a whole virtual_server or real_server block, or undefined if it does not. */
-export function serverHeadProblem({ words }: Directive): string | undefined {
+export function findServerHeaderProblem({ words }: Directive): string | undefined {
   const [keyword, first, second] = words.map(({ value }) => value);
   if (first === undefined) return undefined;
   if (keyword === 'virtual_server' && first === 'group') return undefined;
   if (keyword === 'virtual_server' && first === 'fwmark') {
-    if (second === undefined || readMark(second) !== undefined) return undefined;
+    if (second === undefined || readFirewallMark(second) !== undefined) return undefined;
     return `'${second}' is not a firewall mark: the whole block is skipped.`;
   }
   if (readServerAddress(first, second)) return undefined;

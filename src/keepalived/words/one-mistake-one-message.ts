@@ -1,9 +1,9 @@
 import {
   type ConfigurationAst,
-  closedTooEarly,
   type Directive,
   directivesOf,
-  missingCloses,
+  findBlockClosedTooEarly,
+  findMissingClosingBraces,
   type Statement,
 } from '../../../grammar/ast/nodes.ts';
 import { parserFindings, readerFindings } from '../../../grammar/reader/findings.ts';
@@ -28,7 +28,7 @@ interface Displacement {
  * about the misplaced lines, and about the block that lacks those lines. An error about that block is kept, and is
  * moved to the position of the cause.
  */
-export function withoutConsequences(
+export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
   { statements }: ConfigurationAst,
 ): readonly Diagnostic[] {
@@ -37,7 +37,11 @@ export function withoutConsequences(
       code === keepalivedFindings.blockClosesParent.code && at ? [placeKey(at)] : [],
     ),
   );
-  const found = [...missing(statements), ...early(statements), ...afterUnknown(statements, spilled)].filter(
+  const found = [
+    ...findLinesAfterMissingBrace(statements),
+    ...findLinesAfterEarlyBrace(statements),
+    ...findLinesAfterUnknownBlock(statements, spilled),
+  ].filter(
     // All lines of an expanded definition share one position, so cause and effect cannot be told apart there.
     ({ at, owner }) => !owner || placeKey(owner.span) !== placeKey(at),
   );
@@ -48,19 +52,21 @@ export function withoutConsequences(
     // A note about an overridden line is also a follow-up message if the overriding line is misplaced.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
-    const isIn = ({ lines: [first, last], at: { file } }: Displacement) =>
+    const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
-    const isOwners = ({ owner }: Displacement) =>
+    const isAboutOwnerBlock = ({ owner }: Displacement) =>
       owner !== undefined && placeKey(owner.span) === placeKey(at);
-    const cause = found.find((displacement) => isIn(displacement) || isOwners(displacement));
+    const cause = found.find(
+      (displacement) => isInMisplacedLines(displacement) || isAboutOwnerBlock(displacement),
+    );
     if (!cause) return diagnostic;
     if (severity !== 'error' || cause.isError) return [];
-    return isOwners(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
+    return isAboutOwnerBlock(cause) ? { ...diagnostic, at: cause.at } : diagnostic;
   });
 }
 
-function missing(statements: readonly Statement[]): Displacement[] {
-  const found = missingCloses(statements);
+function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacement[] {
+  const found = findMissingClosingBraces(statements);
   if (found.length === 0) return [];
   const blocks = directivesOf(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
@@ -71,17 +77,20 @@ function missing(statements: readonly Statement[]): Displacement[] {
   });
 }
 
-function early(statements: readonly Statement[]): Displacement[] {
+function findLinesAfterEarlyBrace(statements: readonly Statement[]): Displacement[] {
   return statements.flatMap((statement, place) => {
     if (statement.kind !== 'stray-close') return [];
-    const owner = closedTooEarly(statements, place);
+    const owner = findBlockClosedTooEarly(statements, place);
     const close = owner?.block?.close;
     return close ? { at: close, lines: [close.line, statement.span.line], owner, isError: true } : [];
   });
 }
 
 /** Finds the lines that are misplaced by an unknown block. They reach to the end of the surrounding block. */
-function afterUnknown(statements: readonly Statement[], spilled: ReadonlySet<string>): Displacement[] {
+function findLinesAfterUnknownBlock(
+  statements: readonly Statement[],
+  spilled: ReadonlySet<string>,
+): Displacement[] {
   if (spilled.size === 0) return [];
   return directivesOf(statements).flatMap((owner) => {
     if (!owner.block?.close) return [];
@@ -95,7 +104,7 @@ function afterUnknown(statements: readonly Statement[], spilled: ReadonlySet<str
 }
 
 /** The codes of the messages that point out a wrong character, but do not describe how Keepalived treats the line. */
-const lacksConsequence = codesOf(
+const characterMistakeCodes = codesOf(
   readerFindings.definitionNotSubstituted,
   mistakeFindings.typographicQuotes,
   mistakeFindings.hiddenCharacter,
@@ -103,8 +112,8 @@ const lacksConsequence = codesOf(
   mistakeFindings.singleQuotes,
 );
 /** The codes of all messages that explain what the author probably meant. */
-const tellsMeaning = new Set([
-  ...lacksConsequence,
+const explanatoryCodes = new Set([
+  ...characterMistakeCodes,
   ...codesOf(
     readerFindings.byteOrderMark,
     mistakeFindings.mergeConflict,
@@ -115,7 +124,7 @@ const tellsMeaning = new Set([
   ),
 ]);
 /** The codes of the messages that only state that a keyword, value or entry is invalid. */
-const onlyRefuses = codesOf(
+const rejectionCodes = codesOf(
   keepalivedFindings.unknownKeyword,
   keepalivedFindings.skippedBlock,
   keepalivedFindings.valueNotUsed,
@@ -128,7 +137,7 @@ const onlyRefuses = codesOf(
  * The codes of errors that describe only an effect, and absorb the message about its cause. KP301 comes from a later
  * stage, and means that no instance has an address.
  */
-const fatal = new Set([
+const fatalCodes = new Set([
   ...codesOf(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
@@ -157,57 +166,59 @@ const { code: overridden } = keepalivedFindings.overridden;
 export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
   const sharp = diagnostics.filter(
-    ({ code, suggestion }) => tellsMeaning.has(code) || fatal.has(code) || causes.has(code) || suggestion,
+    ({ code, suggestion }) =>
+      explanatoryCodes.has(code) || fatalCodes.has(code) || causes.has(code) || suggestion,
   );
   for (const diagnostic of sharp) {
-    for (const line of linesUnder(diagnostic.at)) lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
+    for (const line of listLineKeys(diagnostic.at)) lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
   }
   const [, ...templates] = diagnostics.filter(({ code }) => code === template);
   const notes = templates.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));
   const dropped = new Set([...diagnostics.filter(({ code }) => code === onceForAll).slice(1), ...templates]);
   const gained = new Map<Diagnostic, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
-    const over = coverOf(diagnostic, lines);
+    const over = findSupersedingMessage(diagnostic, lines);
     if (!over) continue;
     dropped.add(diagnostic);
     gained.set(over, [...(gained.get(over) ?? []), diagnostic, ...(gained.get(diagnostic) ?? [])]);
   }
   return diagnostics
     .filter((diagnostic) => !dropped.has(diagnostic))
-    .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(withOther, diagnostic))
+    .map((diagnostic) => (gained.get(diagnostic) ?? []).reduce(mergeMessages, diagnostic))
     .map((diagnostic) => (diagnostic.code === template ? { ...diagnostic, notes } : diagnostic));
 }
 
-function linesUnder(at: Span | undefined): string[] {
+function listLineKeys(at: Span | undefined): string[] {
   if (!at) return [];
   // Only the message about a merge conflict spans several lines.
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
 }
 
 /** Returns the message that makes this message redundant, if there is one. */
-function coverOf(
+function findSupersedingMessage(
   diagnostic: Diagnostic,
   lines: ReadonlyMap<string, readonly Diagnostic[]>,
 ): Diagnostic | undefined {
   const { at, code, suggestion } = diagnostic;
   if (!at) return undefined;
   const here = (lines.get(`${at.file}:${at.line}`) ?? []).filter(
-    (other) => other.at && overlap(at, other.at),
+    (other) => other.at && spansOverlap(at, other.at),
   );
-  const errors = here.filter((other) => fatal.has(other.code));
+  const errors = here.filter((other) => fatalCodes.has(other.code));
   // If two errors point to the same word, the error that names the word is preferred to one that names the instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
-  if (fatal.has(code)) return error === diagnostic ? undefined : error;
+  if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
   // If several messages name the same word, the one about a keyword of another release is preferred as the cause.
-  const reasons = here.filter((other) => causes.has(other.code) && isOfWord(other, diagnostic));
+  const reasons = here.filter((other) => causes.has(other.code) && mentionsSameWord(other, diagnostic));
   const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
   if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
-  if (error && (onlyRefuses.has(code) || lacksConsequence.has(code))) return error;
+  if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
   // An error that was moved to its cause shares the same span object. Other errors merely overlap with it.
   if (causes.has(code)) return errors.find((other) => other.at === at);
-  const meaning = here.find((other) => other !== diagnostic && tellsMeaning.has(other.code));
-  if (meaning?.code === conflict) return isMark(diagnostic) || code === overridden ? meaning : undefined;
-  if (!onlyRefuses.has(code)) return undefined;
+  const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
+  if (meaning?.code === conflict)
+    return isAboutConflictMarker(diagnostic) || code === overridden ? meaning : undefined;
+  if (!rejectionCodes.has(code)) return undefined;
   return (
     meaning ?? here.find((other) => other.code === code && !suggestion && other.suggestion !== undefined)
   );
@@ -217,50 +228,51 @@ function coverOf(
  * True if a message mentions the word that another message quotes. Comparing positions is not enough, because all lines
  * of an expanded definition share one position.
  */
-function isOfWord({ summary }: Diagnostic, other: Diagnostic): boolean {
+function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
   return quoted !== undefined && summary.includes(quoted);
 }
 
-function isMark({ summary, code }: Diagnostic): boolean {
-  return onlyRefuses.has(code) && /[<>=|]{7}/.test(summary);
+function isAboutConflictMarker({ summary, code }: Diagnostic): boolean {
+  return rejectionCodes.has(code) && /[<>=|]{7}/.test(summary);
 }
 
-function overlap(one: Span, other: Span): boolean {
+function spansOverlap(one: Span, other: Span): boolean {
   if (other.endLine > other.line) return true;
   return one.column < other.endColumn && other.column < one.endColumn;
 }
 
-function withOther(one: Diagnostic, other: Diagnostic): Diagnostic {
-  if (causes.has(one.code)) return withSuggestion(one, other);
-  if (fatal.has(one.code)) return withReason(one, other);
+function mergeMessages(one: Diagnostic, other: Diagnostic): Diagnostic {
+  if (causes.has(one.code)) return adoptSuggestion(one, other);
+  if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
   // A problem with the existing failover must appear in the report, so the merged message keeps that flag.
-  return { ...withConsequence(one, other), ...(other.isOfToday && { isOfToday: true }) };
+  return { ...adoptDetail(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 
-function withSuggestion(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
+function adoptSuggestion(diagnostic: Diagnostic, { help, suggestion }: Diagnostic): Diagnostic {
   if (diagnostic.suggestion || !suggestion) return diagnostic;
   return { ...diagnostic, suggestion, ...(help !== undefined && { help }) };
 }
 
-function withConsequence(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
+function adoptDetail(diagnostic: Diagnostic, { detail }: Diagnostic): Diagnostic {
   const known = diagnostic.detail ?? '';
-  if (detail === undefined || !lacksConsequence.has(diagnostic.code) || known.includes(detail))
+  if (detail === undefined || !characterMistakeCodes.has(diagnostic.code) || known.includes(detail))
     return diagnostic;
   return { ...diagnostic, detail: [known, detail].filter((text) => text !== '').join(' ') };
 }
 
-function withReason(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
+function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagnostic {
   const { summary, help, code } = reason;
-  if (fatal.has(code) || isOfWord(diagnostic, reason)) return withSuggestion(diagnostic, reason);
+  if (fatalCodes.has(code) || mentionsSameWord(diagnostic, reason))
+    return adoptSuggestion(diagnostic, reason);
   if (causes.has(code)) {
     const detail = [`${diagnostic.summary}.`, diagnostic.detail ?? ''].join(' ').trimEnd();
-    return withSuggestion(
+    return adoptSuggestion(
       { ...diagnostic, summary, detail, notes: reason.notes, ...(help && { help }) },
       reason,
     );
   }
-  return withSuggestion({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
+  return adoptSuggestion({ ...diagnostic, notes: [...diagnostic.notes, { text: summary }] }, reason);
 }
 
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */

@@ -1,5 +1,5 @@
 import { limitsOf } from '../../../grammar/directives/index.ts';
-import { cut } from '../../../grammar/directives/spec.ts';
+import { splitAtFirst } from '../../../grammar/directives/spec.ts';
 import {
   type Diagnostic,
   type Finding,
@@ -31,7 +31,7 @@ export type Reading<T> =
   | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
 /** Returns the value that Keepalived takes from a line, or undefined if it ignores the line. */
-export function usedValue<T>(reading: Reading<T>): T | undefined {
+export function effectiveValueOf<T>(reading: Reading<T>): T | undefined {
   return 'value' in reading ? reading.value : reading.instead;
 }
 
@@ -49,26 +49,30 @@ export class ReadingLog {
     this.release = release;
   }
 
-  ignore(bound: BoundDirective, reason: string): void {
+  markIgnored(bound: BoundDirective, reason: string): void {
     if (!this.ignored.has(bound)) this.ignored.set(bound, reason);
   }
 
-  warn(...parameters: Parameters<typeof report>): void {
-    this.add(report(...parameters));
+  reportFinding(...parameters: Parameters<typeof report>): void {
+    this.addDiagnostic(report(...parameters));
   }
 
-  add(diagnostic: Diagnostic): void {
+  addDiagnostic(diagnostic: Diagnostic): void {
     if (this.diagnostics.length < findingsPerStage) this.diagnostics.push(diagnostic);
   }
 
   /** Reports a message about a line. If `ignoredBecause` is given, the line is also marked as ignored. */
-  say(bound: BoundDirective, finding: Finding, details: ReportDetails & { readonly fate?: string }): void {
-    if (details.fate !== undefined) this.ignore(bound, details.fate);
-    this.warn(finding, { at: bound.directive.span, ...details });
+  reportLine(
+    bound: BoundDirective,
+    finding: Finding,
+    details: ReportDetails & { readonly ignoredBecause?: string },
+  ): void {
+    if (details.ignoredBecause !== undefined) this.markIgnored(bound, details.ignoredBecause);
+    this.reportFinding(finding, { at: bound.directive.span, ...details });
   }
 
   /** Reads a setting for which the last valid line wins. Several keywords may be given if they set the same value. */
-  last<T>(
+  readLastSetting<T>(
     block: BlockContent,
     keywords: string | readonly string[],
     fallback: T,
@@ -81,15 +85,15 @@ export class ReadingLog {
       if ('problem' in reading) {
         // Sample files often set 0 explicitly. If 0 is also the value that Keepalived falls back to, no warning is
         // needed.
-        if (statesValue(bound, reading.instead ?? setting.value))
-          this.ignore(
+        if (setsZeroLikeFallback(bound, reading.instead ?? setting.value))
+          this.markIgnored(
             bound,
             `The value is invalid (${reading.problem}), but Keepalived falls back to 0 anyway.`,
           );
-        else this.refuse(bound, reading.problem, reading.shown ?? reading.instead);
+        else this.reportInvalidValue(bound, reading.problem, reading.shown ?? reading.instead);
         if (!('instead' in reading)) continue;
       }
-      if (setting.from) this.override(setting.from, bound, keyword);
+      if (setting.from) this.reportOverriddenLine(setting.from, bound, keyword);
       setting =
         'problem' in reading ? { value: reading.instead as T } : { value: reading.value, from: bound };
     }
@@ -97,45 +101,49 @@ export class ReadingLog {
   }
 
   /** Reads a setting for which the first valid line wins. */
-  first<T>(block: BlockContent, keyword: string, read: (bound: BoundDirective) => Reading<T>): T | undefined {
+  readFirstSetting<T>(
+    block: BlockContent,
+    keyword: string,
+    read: (bound: BoundDirective) => Reading<T>,
+  ): T | undefined {
     let found: { readonly value: T; readonly from: BoundDirective } | undefined;
     for (const bound of childrenNamed(block, keyword)) {
       const reading = found ?? read(bound);
-      if (found) this.repeated(bound, found.from, keyword);
-      else if ('problem' in reading) this.refuse(bound, reading.problem);
+      if (found) this.reportRepeatedLine(bound, found.from, keyword);
+      else if ('problem' in reading) this.reportInvalidValue(bound, reading.problem);
       else found = { value: reading.value, from: bound };
     }
     return found?.value;
   }
 
   /** Returns the first line of a keyword that takes no value, and marks repeated lines as ignored. */
-  flag(block: BlockContent, keyword: string): BoundDirective | undefined {
+  findFlagLine(block: BlockContent, keyword: string): BoundDirective | undefined {
     const [first, ...repeats] = childrenNamed(block, keyword);
-    for (const repeat of repeats) this.ignore(repeat, `${keyword} is already on.`);
+    for (const repeat of repeats) this.markIgnored(repeat, `${keyword} is already on.`);
     return first;
   }
 
   /** Reads a keyword that takes no value, and returns it as a boolean setting. */
-  isOn(block: BlockContent, keyword: string): Setting<boolean> {
-    const from = this.flag(block, keyword);
+  readFlagSetting(block: BlockContent, keyword: string): Setting<boolean> {
+    const from = this.findFlagLine(block, keyword);
     return { value: from !== undefined, from };
   }
 
   /** Reports a line that Keepalived ignores because it uses an earlier line with the same keyword or name. */
-  repeated(bound: BoundDirective, earlier: BoundDirective, what: string): void {
+  reportRepeatedLine(bound: BoundDirective, earlier: BoundDirective, what: string): void {
     const { line } = earlier.directive.span;
-    this.say(bound, keepalivedFindings.overridden, {
-      fate: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
+    this.reportLine(bound, keepalivedFindings.overridden, {
+      ignoredBecause: `Keepalived uses the first ${what}, on line ${line}, and logs this one.`,
       summary: `this ${what} is ignored: the first one is used`,
       detail: 'Keepalived logs a message and ignores it.',
       notes: [{ text: 'this one is used', at: earlier.directive.span }],
     });
   }
 
-  private override(earlier: BoundDirective, later: BoundDirective, keyword: string): void {
+  private reportOverriddenLine(earlier: BoundDirective, later: BoundDirective, keyword: string): void {
     const { line } = later.directive.span;
-    this.say(earlier, keepalivedFindings.overridden, {
-      fate: `The later ${keyword} on line ${line} wins.`,
+    this.reportLine(earlier, keepalivedFindings.overridden, {
+      ignoredBecause: `The later ${keyword} on line ${line} wins.`,
       summary: `this ${keyword} is overridden on line ${line}`,
       detail: 'Keepalived uses the last one, without logging it.',
       notes: [{ text: 'this one is used', at: later.directive.span }],
@@ -143,7 +151,7 @@ export class ReadingLog {
   }
 
   /** Reports a line with an invalid value, and marks the line as ignored. */
-  refuse(
+  reportInvalidValue(
     bound: BoundDirective,
     problem: string,
     instead?: unknown,
@@ -151,8 +159,8 @@ export class ReadingLog {
   ): void {
     const keyword = bound.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
-    this.say(bound, keepalivedFindings.valueNotUsed, {
-      fate: `The value is invalid (${problem}). Keepalived ${use}.`,
+    this.reportLine(bound, keepalivedFindings.valueNotUsed, {
+      ignoredBecause: `The value is invalid (${problem}). Keepalived ${use}.`,
       summary: `${keyword} ${argumentsOf(bound).join(' ')}: ${problem}`,
       detail: `Keepalived logs a message and ${use}.`,
       at: argumentSpan(bound),
@@ -163,18 +171,18 @@ export class ReadingLog {
 }
 
 /** True if the line sets 0 and Keepalived also uses 0. Only 0 can be compared without knowing the unit. */
-function statesValue(bound: BoundDirective, used: unknown): boolean {
+function setsZeroLikeFallback(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = argumentsOf(bound);
   return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
 }
 
 /** Parses a decimal integer as Keepalived does. Leading spaces and a sign are allowed, but hexadecimal is not. */
-function parseWhole(text: string): number | undefined {
+function parseInteger(text: string): number | undefined {
   return /^[ \t\n\v\f\r]*[+-]?\d+$/.test(text) ? Number(text) : undefined;
 }
 
 /** Returns the lowest and highest number that the keyword table allows. An unknown keyword has no limits. */
-export function allowed({ spec }: BoundDirective): readonly [low: number, high: number] {
+export function getAllowedRange({ spec }: BoundDirective): readonly [low: number, high: number] {
   return spec ? limitsOf(spec) : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 }
 
@@ -182,9 +190,9 @@ export function allowed({ spec }: BoundDirective): readonly [low: number, high: 
  * Parses an integer from `low` to `high` like Keepalived's lenient parser (up to 2.4). For a word such as `5x`,
  * Keepalived logs an error but uses the leading digits, or 0 if there are none.
  */
-export function readLeadingWhole(text: string, low: number, high: number): Reading<number> {
+export function readLeadingInteger(text: string, low: number, high: number): Reading<number> {
   const value = Number(/^[ \t\n\v\f\r]*([+-]?\d+)/.exec(text)?.[1] ?? 0);
-  const problem = parseWhole(text) === undefined ? 'not a whole number' : `outside ${low} to ${high}`;
+  const problem = parseInteger(text) === undefined ? 'not a whole number' : `outside ${low} to ${high}`;
   if (value < low || value > high) return { problem };
   // Keepalived silently reads an empty word ("") as 0.
   return problem === 'not a whole number' && text !== '' ? { problem, instead: value } : { value };
@@ -194,18 +202,18 @@ export function readLeadingWhole(text: string, low: number, high: number): Readi
  * Leniently parses the first argument of a line as an integer within the keyword's limits. `instead` replaces a value
  * that cannot be used.
  */
-export function readLenientWhole(bound: BoundDirective, instead?: number): Reading<number> {
-  const reading = readLeadingWhole(argumentOf(bound), ...allowed(bound));
+export function readLenientInteger(bound: BoundDirective, instead?: number): Reading<number> {
+  const reading = readLeadingInteger(argumentOf(bound), ...getAllowedRange(bound));
   return 'problem' in reading && instead !== undefined ? { instead, ...reading } : reading;
 }
 
 /** Parses the first argument of a line as an integer, and refuses any trailing characters. */
-export function readWhole(
+export function readIntegerArgument(
   bound: BoundDirective,
   instead?: number,
-  [low, high] = allowed(bound),
+  [low, high] = getAllowedRange(bound),
 ): Reading<number> {
-  const value = parseWhole(argumentOf(bound));
+  const value = parseInteger(argumentOf(bound));
   const fallback = instead === undefined ? {} : { instead };
   if (value === undefined) return { problem: 'not a whole number', ...fallback };
   if (value < low || value > high) return { problem: `outside ${low} to ${high}`, ...fallback };
@@ -213,9 +221,9 @@ export function readWhole(
 }
 
 /** Parses the first argument of a line as seconds, and returns milliseconds. */
-export function readSecondsMs(bound: BoundDirective, release: Release = defaultRelease): Reading<number> {
-  const [low, high] = allowed(bound);
-  return readSecondsWordMs(argumentOf(bound), low * 1000, high * 1000, release);
+export function readSecondsAsMs(bound: BoundDirective, release: Release = defaultRelease): Reading<number> {
+  const [low, high] = getAllowedRange(bound);
+  return parseSecondsAsMs(argumentOf(bound), low * 1000, high * 1000, release);
 }
 
 /**
@@ -223,7 +231,7 @@ export function readSecondsMs(bound: BoundDirective, release: Release = defaultR
  * places. Keepalived first removes the point and appends zeros to the text, and then reads the leading digits. As a
  * result, `5m` means five microseconds.
  */
-export function readSecondsWordMs(
+export function parseSecondsAsMs(
   text: string,
   lowMs: number,
   highMs: number,
@@ -232,10 +240,10 @@ export function readSecondsWordMs(
 ): Reading<number> {
   const range = `outside ${lowMs / 1000} to ${highMs / 1000} seconds`;
   if (text.startsWith('-')) return { problem: range };
-  const [whole, places = ''] = cut(text, '.');
+  const [whole, places = ''] = splitAtFirst(text, '.');
   const shifted = isAtLeast(release, '2.2.0')
     ? `${whole}${places.slice(0, kept).padEnd(kept, '0')}`
-    : shiftedNumber(text);
+    : toMicrosecondsInOldReleases(text);
   const digits = /^[ \t\n\v\f\r]*\+?(\d*)(.*)$/s.exec(shifted);
   const steps = Number(digits?.[1] ?? 0) + ((places[kept] ?? '0') >= '5' ? 1 : 0);
   const value = steps * 10 ** (3 - kept);
@@ -250,7 +258,7 @@ export function readSecondsWordMs(
  * Converts seconds to microseconds as releases up to 2.1 do. They read the leading number first, so `5m` means five
  * seconds (measured with 2.1.5).
  */
-function shiftedNumber(text: string): string {
+function toMicrosecondsInOldReleases(text: string): string {
   const [, number = '', rubbish = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];
   return `${Math.round(Number(number) * 1e6)}${rubbish}`;
 }
@@ -266,8 +274,8 @@ export function readBoolean(bound: BoundDirective): Reading<boolean> {
 }
 
 /** Parses an unsigned integer from `low` to `high`, and refuses any trailing characters. An empty word means 0. */
-export function readStrictWhole(text: string, low: number, high: number): number | undefined {
-  const value = text === '' ? 0 : text.trimStart().startsWith('-') ? undefined : parseWhole(text);
+export function readStrictInteger(text: string, low: number, high: number): number | undefined {
+  const value = text === '' ? 0 : text.trimStart().startsWith('-') ? undefined : parseInteger(text);
   return value !== undefined && value >= low && value <= high ? value : undefined;
 }
 
@@ -278,23 +286,23 @@ export function readStrictDecimal(
   low: number,
   high: number,
 ): number | undefined {
-  const [whole, fraction = ''] = cut(text, '.');
+  const [whole, fraction = ''] = splitAtFirst(text, '.');
   const kept = fraction.slice(0, places);
   const scale = 10 ** places;
   const shifted = `${whole}${kept}${'0'.repeat(places - kept.length)}`;
   const roundedUp = (fraction[places] ?? '0') >= '5' ? 1 : 0;
-  const value = readStrictWhole(shifted, 0, high * scale);
+  const value = readStrictInteger(shifted, 0, high * scale);
   const result = value === undefined ? undefined : (value + roundedUp) / scale;
   return result !== undefined && result >= low && result <= high ? result : undefined;
 }
 
 /** True if the kernel accepts this text as the name of an interface. */
-export function canBeInterface(name: string): boolean {
+export function isValidInterfaceName(name: string): boolean {
   return name.length <= 15 && /^[^:/\s]+$/.test(name) && name !== '.' && name !== '..';
 }
 
-export function reportImpossibleInterface(option: string, name: string, at: Span, log: ReadingLog): void {
-  log.warn(keepalivedFindings.fatalValue, {
+export function reportInvalidInterfaceName(option: string, name: string, at: Span, log: ReadingLog): void {
+  log.reportFinding(keepalivedFindings.fatalValue, {
     summary: `${option} ${name} cannot be the name of an interface`,
     detail: 'Keepalived exits: every interface that an instance names must exist.',
     at,

@@ -18,17 +18,17 @@ const joinsWords =
  * Splits quoted words as releases up to 1.2.19 do, for which a double quote is a separate word (measured with 1.2.13
  * and 1.2.19). The value of `auth_pass "x"` is then `"`. For later releases, the syntax tree is returned unchanged.
  */
-export function wordsOfRelease(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
+export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
   if (isAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
   const diagnostics: Diagnostic[] = [];
   const statements = mapDirectives(ast.statements, undefined, (directive) => [
-    splitWords(directive, diagnostics),
+    splitQuotedWords(directive, diagnostics),
     undefined,
   ]);
   return { value: { ...ast, statements }, diagnostics };
 }
 
-function splitWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
+function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
   // The line reader itself quotes a } that closes no block, so these quotes are not from the user.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
@@ -41,10 +41,10 @@ function splitWords(directive: Directive, diagnostics: Diagnostic[]): Directive 
       help: 'remove the quotes',
     }),
   );
-  return { ...directive, words: [first, ...rest.flatMap(unquoted)] };
+  return { ...directive, words: [first, ...rest.flatMap(splitQuotesIntoWords)] };
 }
 
-function unquoted(word: Word): Word[] {
+function splitQuotesIntoWords(word: Word): Word[] {
   if (!word.quoted || word.value === '}') return [word];
   const values = ['"', ...word.value.split(/[ \t]+/).filter((value) => value !== ''), '"'];
   return values.map((value) => ({ ...word, value, quoted: false }));
