@@ -31,9 +31,12 @@ export function readAddressing(
   strict: boolean,
   log: ReadingLog,
 ) {
-  const read = (keyword: string) =>
+  const readAddressList = (keyword: string) =>
     entriesOf(block, keyword).flatMap((entry) => readVirtualAddress(entry, { log }) ?? []);
-  const [addresses, excluded] = [read('virtual_ipaddress'), read('virtual_ipaddress_excluded')];
+  const [addresses, excluded] = [
+    readAddressList('virtual_ipaddress'),
+    readAddressList('virtual_ipaddress_excluded'),
+  ];
   const families = new Map(addresses.map(({ from, address }) => [from, address.family]));
   const decides = block.children.find((line) => findImpliedAddressFamily(line, families) !== undefined);
   const family = (decides && findImpliedAddressFamily(decides, families)) ?? 'ipv4';
@@ -143,12 +146,12 @@ function readSourceAddress(
   const ofIpvlan = childrenNamed(block, 'use_ipvlan')
     .flatMap((line) => argumentsOf(line).flatMap((word) => parseAddressIgnoringSuffix(word) ?? []))
     .find((address) => address.family === family);
-  const read = (line: BoundDirective): Reading<IpAddress | undefined> => {
+  const readSourceLine = (line: BoundDirective): Reading<IpAddress | undefined> => {
     const value = parseAddressIgnoringSuffix(argumentOf(line));
     if (value?.family === family) return { value };
     return { problem: value ? otherFamily : 'not an address', instead: undefined, shown: 'none' };
   };
-  return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, read);
+  return log.readLastSetting(block, ['unicast_src_ip', 'mcast_src_ip'], ofIpvlan, readSourceLine);
 }
 
 function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {

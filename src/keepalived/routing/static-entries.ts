@@ -51,11 +51,12 @@ export class StaticReader {
     if (!keyword.startsWith('static_')) return;
     const trackGroups = found.trackGroups.map(({ name }) => name);
     const context = { ...this.context, trackGroups };
-    const read = <Entry>(readEntry: (entry: BoundDirective, context: EntryContext) => Entry | undefined) =>
-      entriesOf({ children: [block] }, keyword).flatMap((entry) => readEntry(entry, context) ?? []);
-    if (keyword === 'static_ipaddress') found.staticAddresses.push(...read(readStaticAddress));
-    else if (keyword === 'static_routes') found.staticRoutes.push(...read(readRoute));
-    else if (keyword === 'static_rules') found.staticRules.push(...read(readRule));
+    const readEntries = <Entry>(
+      readEntry: (entry: BoundDirective, context: EntryContext) => Entry | undefined,
+    ) => entriesOf({ children: [block] }, keyword).flatMap((entry) => readEntry(entry, context) ?? []);
+    if (keyword === 'static_ipaddress') found.staticAddresses.push(...readEntries(readStaticAddress));
+    else if (keyword === 'static_routes') found.staticRoutes.push(...readEntries(readRoute));
+    else if (keyword === 'static_rules') found.staticRules.push(...readEntries(readRule));
   }
 
   /** Returns the static entries, and removes unknown instances from the track groups. Call it after the last block. */

@@ -67,21 +67,21 @@ interface CheckForm {
   /** The options that do not change the meaning of the check. An option's value is appended after a space. */
   readonly allows: RegExp;
   readonly valued?: RegExp;
-  of(operands: readonly string[], options: readonly string[]): Idiom | undefined;
+  recognise(operands: readonly string[], options: readonly string[]): Idiom | undefined;
 }
 
 const signalZero: CheckForm = {
   needs: /^(?:-0|-s 0|--signal 0)$/,
   allows: /^(?:-0|-s 0|--signal 0|-q|--quiet|-e|-x|--exact)$/,
   valued: /^(?:-s|--signal)$/,
-  of: recogniseProcessCheck,
+  recognise: recogniseProcessCheck,
 };
 
 const ping: CheckForm = {
   needs: /^-c ?\d+$/,
   allows: /^-[cWwiIst] ?\S+$|^-n$|^-[46q][46qn]*$/,
   valued: /^-[cWwiIst]$/,
-  of([host = '', ...more], options) {
+  recognise([host = '', ...more], options) {
     if (more.length > 0 || !/^[\w.:%-]+$/.test(host)) return undefined;
     const [source] = options.flatMap((option) => /^-I ?(.+)/.exec(option)?.[1] ?? []);
     return { kind: 'ping', host, ...(source !== undefined && { source }) };
@@ -92,12 +92,12 @@ const ping: CheckForm = {
 const checkForms: Readonly<Record<string, CheckForm>> = {
   killall: signalZero,
   pkill: signalZero,
-  pidof: { allows: /^-[sxq]+$/, of: recogniseProcessCheck },
+  pidof: { allows: /^-[sxq]+$/, recognise: recogniseProcessCheck },
   // Without -x, pgrep also matches part of a name. The check is still assumed to mean the whole name.
-  pgrep: { allows: /^-[xcl]+$|^--exact$/, of: recogniseProcessCheck },
+  pgrep: { allows: /^-[xcl]+$|^--exact$/, recognise: recogniseProcessCheck },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
-    of([verb = '', name = '', ...more]) {
+    recognise([verb = '', name = '', ...more]) {
       const unit =
         more.length === 0 && /^(?:is-active|status)$/.test(verb) ? parseServiceUnitName(name) : undefined;
       return unit === undefined ? undefined : { kind: 'service', unit, isGuess: false };
@@ -120,11 +120,11 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
   const [program = '', ...rest] = normaliseCommand(check.argv);
   const form = entryIn(checkForms, program);
   if (!form) return undefined;
-  const { needs, allows, valued, of } = form;
+  const { needs, allows, valued, recognise } = form;
   const { options, operands } = splitOptionsAndOperands(rest, valued);
   const isKnown = options.every((option) => allows.test(option));
   return isKnown && (!needs || options.some((option) => needs.test(option)))
-    ? of(operands, options)
+    ? recognise(operands, options)
     : undefined;
 }
 

@@ -18,7 +18,7 @@ export function readStorage({ instances, syncGroups }: NodeConfiguration, read: 
   };
 }
 
-/** Matches ssh commands and redirected output. `commandsRun` leaves these out, although they can change something. */
+/** Matches ssh commands and redirected output. `listExecutedCommands` leaves these out, although they can change something. */
 const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 
