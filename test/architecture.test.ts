@@ -317,7 +317,7 @@ describe('the core', () => {
 
   it('reads no clock, no environment, no locale and no chance, prints nothing and never exits', () => {
     const impure =
-      /\b(?:process|console|performance|globalThis)\.|\bnew Date\b|\bDate\.|\bMath\.random\b|\.toLocale|\.localeCompare|\bIntl\./;
+      /\b(?:process|console|performance|globalThis)\.\w|\bnew Date\b|\bDate\.|\bMath\.random\b|\.toLocale|\.localeCompare|\bIntl\./;
     const lines = core.flatMap(({ path, text }) =>
       text
         .split('\n')

@@ -4,18 +4,18 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 
 // node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh has the same expressions, for the files on the nodes. One test asks both.
 
-/** They leave the commands of a line; \x27 is a single quote. */
+/** The replacements that reduce a shell line to the commands that it runs. \x27 is a single quote. */
 const rewritings = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
-  // Quotes round one word, and round what another shell runs.
+  // Quotes are removed from single words, and from commands that `sh -c` or ssh runs.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
-  // What is only said.
+  // All other quoted text, and the arguments of echo, printf and logger, are only output and are removed.
   [/"[^"]*"|\x27[^\x27]*\x27/g, ''],
   [/\b(echo|printf|logger) [^;&|]*/g, ''],
   [/(service |init\.d\/)keepalived (\w+)/g, 'systemctl $2 keepalived'],
-  // Signals that end nothing.
+  // Signals such as 0, HUP and USR1 do not stop Keepalived.
   [/\bp?kill(all)? ([^;&|]* )?-(-signal |s ?)?(0|1|10|12|(SIG)?(HUP|USR1|USR2))( [^;&|]*|$)/g, ''],
 ] as const;
 
@@ -25,12 +25,12 @@ const calls = {
   stop: /(systemctl ([^;&|]* )?(stop|kill|disable --now)|p?kill(all)?) ([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])|\bkill [^;&|]*(\$\(|`)[^)`]*keepalived|keepalived.*xargs ([^;&]* )?kill/,
 } as const;
 
-/** Before the branch of the script ends. */
+/** Matches a non-zero `exit` that comes before the current branch of the script ends. */
 const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
-/** The commands of a shell script that start or stop Keepalived, as far as they can be told without running it. */
+/** Finds the commands in a shell script that start or stop Keepalived, as far as the text alone shows them. */
 export function keepalivedCallsIn(script: string): KeepalivedCall[] {
-  // Most scripts have nothing of the kind.
+  // Most scripts do not mention Keepalived, so this quick test avoids the regular expressions.
   if (!script.includes('keepalived')) return [];
   const lines = script
     .split('\n')
@@ -43,16 +43,16 @@ export function keepalivedCallsIn(script: string): KeepalivedCall[] {
   });
 }
 
-/** A file that a command needs: a program is run, the script of an interpreter is only read. */
+/** A file that a command needs. A program must be executable, but an interpreter's script only has to be readable. */
 interface StartedFile {
   readonly path: string;
   readonly access: 'run' | 'read';
 }
 
-/** The files that a command starts, the innermost first; without a directory one is searched in the PATH. */
+/** Returns the files that a command runs, innermost first. A program without a directory is returned as it is. */
 export function startedFiles(argv: readonly string[]): StartedFile[] {
   const [program = ''] = argv;
-  const inner = startedBy(argv);
+  const inner = findWrappedCommand(argv);
   const script = scriptFileOf(argv);
   return [
     ...(inner ? startedFiles(inner) : []),
@@ -61,11 +61,11 @@ export function startedFiles(argv: readonly string[]): StartedFile[] {
   ];
 }
 
-/** Programs that do nothing but start another one, as the same user. */
+/** Matches wrapper programs that only start another program as the same user. */
 const wrapper = /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|stdbuf|chrt)$/;
 
-/** What a wrapper starts, or a shell first, if the path is absolute. */
-function startedBy([program = '', ...rest]: readonly string[]): readonly string[] | undefined {
+/** Returns the command that a wrapper starts, or the first command of `sh -c`, if its path is absolute. */
+function findWrappedCommand([program = '', ...rest]: readonly string[]): readonly string[] | undefined {
   const [option, text = ''] = rest;
   const isShell = /^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(program) && option === '-c';
   const words = isShell ? text.trim().split(/[\s;&|<>()]+/) : wrapper.test(program) ? rest : [];
@@ -73,29 +73,32 @@ function startedBy([program = '', ...rest]: readonly string[]): readonly string[
   return /^\/[\w./@:+-]+$/.test(words[first] ?? '') ? words.slice(first) : undefined;
 }
 
-/** Programs that run a script: its file defines what they do. */
+/** Matches interpreters, whose behaviour depends on the script file that they run. */
 const interpreter =
   /^(?:\/(?:usr\/)?(?:local\/)?bin\/)?(?:(?:ba|da|k|z)?sh|(?:python|perl|ruby|php|node)[\d.]*)$/;
 
-/** The file of a script that a command runs, with unknown effects; undefined for the system's programs. */
+/** Returns the path of the custom script that a command runs, or undefined if it runs a standard system program. */
 export function scriptFileOf([program = '', script = '']: readonly string[]): string | undefined {
   if (interpreter.test(program)) return script.startsWith('/') ? script : undefined;
   return program.startsWith('/') && !/^\/(?:usr\/)?s?bin\/[^/]+$/.test(program) ? program : undefined;
 }
 
-/** The text of a script on its node; undefined where the copy of the node's files does not have it. */
+/** Reads a script from the copy of a node's files. Returns undefined if the copy does not contain the script. */
 export type ReadScript = (path: string) => { readonly name: string; readonly text: string } | undefined;
 
-/** A check of Keepalived itself, which succeeds as long as there is anybody to run it. */
+/** Matches a check that tests whether Keepalived is running. Such a check always succeeds while Keepalived runs it. */
 const asks = /^(?:\S*\/)?(?:killall|pkill|pidof|pgrep|systemctl)\s(?:[^;&|]*[\s/])?keepalived(?:\.service)?$/;
 
 type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
 
-/** What the scripts of a node do to Keepalived; of a notify_down also that nobody knows. */
+/**
+ * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script
+ * whose file is not available.
+ */
 export function actingScripts(configuration: NodeConfiguration, read: ReadScript): ActingScript[] {
-  return commandsOf(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
+  return listConfiguredCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
     const files = startedFiles(argv).flatMap(({ path }) => (path.startsWith('/') ? (read(path) ?? []) : []));
-    const texts = [{ name: undefined, text: inlineText(argv) }, ...files];
+    const texts = [{ name: undefined, text: joinFirstCommand(argv) }, ...files];
     const found = texts.flatMap(({ name, text }) => keepalivedCallsIn(text).map((call) => ({ name, call })));
     const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
     if (!first && command.check !== undefined && asks.test(argv.join(' ')))
@@ -107,13 +110,13 @@ export function actingScripts(configuration: NodeConfiguration, read: ReadScript
   });
 }
 
-/** What a shell is given; without one, `&&` and what follows are arguments. */
-function inlineText(argv: readonly string[]): string {
+/** Joins a command into one string. It stops at a separate `&&`, `;` or `|`, which Keepalived passes as arguments. */
+function joinFirstCommand(argv: readonly string[]): string {
   const end = argv.findIndex((word) => /^[;&|]/.test(word));
   return argv.slice(0, end < 0 ? argv.length : end).join(' ');
 }
 
-function commandsOf(configuration: NodeConfiguration): Command[] {
+function listConfiguredCommands(configuration: NodeConfiguration): Command[] {
   const { scripts, trackProcesses, instances, syncGroups, virtualServers } = configuration;
   const owners = [...instances, ...syncGroups];
   const watched = new Set(owners.flatMap((owner) => owner.trackProcesses.map(({ name }) => name)));
@@ -125,7 +128,7 @@ function commandsOf(configuration: NodeConfiguration): Command[] {
     ...trackProcesses
       .filter(({ name, quorum }) => watched.has(name) && quorum > 0)
       .map(({ name, argv: [program = ''], directive: from }) => {
-        // The same as a script that looks for the process.
+        // A vrrp_track_process is treated like a script that runs pidof.
         return { what: `vrrp_track_process ${name}`, check: name, argv: ['pidof', program], from };
       }),
     ...owners.flatMap(({ name, notifyScripts }) =>
@@ -140,7 +143,7 @@ function commandsOf(configuration: NodeConfiguration): Command[] {
   ];
 }
 
-/** What the checkers run when servers come and go, and after the migration too. */
+/** Returns the notify and quorum scripts of a virtual server. Keepalived still runs them after the migration. */
 export function serverScripts({ quorumUp, quorumDown, directive: owner, realServers }: VirtualServer) {
   return [
     ...[quorumUp, quorumDown].flatMap((script) => (script ? [{ ...script, owner, server: undefined }] : [])),
