@@ -20,10 +20,10 @@ import type {
   Resource,
 } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
-import { withMigration } from './addresses/migration.ts';
-import { joinAddresses } from './addresses/virtual-address.ts';
+import { enableLiveMigration } from './addresses/migration.ts';
+import { mergeAddressResources } from './addresses/virtual-address.ts';
 import { reportUnstorableValues } from './carried-values.ts';
-import { keepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
+import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
 import { checkNodeAddresses } from './cluster-settings/transport.ts';
 import {
   type Contribution,
@@ -48,11 +48,13 @@ import { checkNames } from './services/companion-names.ts';
 import { attachFollowedResource } from './services/service.ts';
 import { buildChecks } from './tracking/check-kinds.ts';
 
-/** Lines that a message names; the others have the same remedy. */
+/** The password warning lists at most this many further commands. */
 const shownLines = 10;
 
-/** One message for all commands with a password: they are in the plan as they are. */
-function commandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+/**
+ * Warns once about all script commands that contain a password, because the plan copies commands unchanged.
+ */
+function reportCommandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
     [...walkBound(directives)].filter(
       (line) =>
@@ -79,8 +81,11 @@ function commandPasswords(configurations: readonly NodeConfiguration[]): Diagnos
 }
 
 /**
- * Runs the rules over the joined cluster. The plan is absent when there is nothing for Pacemaker to run.
- * `readerLines` are, for each configuration in order, the lines that only the reader needs.
+ * Applies all rules to the cluster and assembles the plan. Returns no plan if there is nothing for Pacemaker
+ * to run.
+ *
+ * @param readerLines for each configuration, the lines that only control how it is read, such as includes and
+ * variables
  */
 export function buildPlan(
   cluster: FailoverCluster,
@@ -89,14 +94,14 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const named = buildMovingGroups(cluster, ids, options).map((group) =>
-    attachFollowedResource(joinAddresses(group, ids), options.companion),
+    attachFollowedResource(mergeAddressResources(group, ids), options.companion),
   );
   const groups = named.filter(
     ({ addresses, heldElsewhere }) => addresses.length > 0 || heldElsewhere.length === 0,
   );
   const emptied = named.filter((group) => !groups.includes(group));
   if (groups.length === 0)
-    return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [nothingHeld(cluster)] };
+    return { value: undefined, diagnostics: cluster.groups.length === 0 ? [] : [reportNoVips(cluster)] };
   const found = buildChecks(cluster, groups, ids, chooseProfile(options));
   const { manageServices, companion } = options;
   const surroundings = { cluster, groups, companion };
@@ -104,83 +109,86 @@ export function buildPlan(
   const offers = manageServices ? [] : findCheckOffers(found, surroundings);
   const context: RuleContext = { cluster, options, groups, emptied, checks, services, ids };
   const firstStage = applyRules(firstStageRules, context);
-  const constraints = gathered(firstStage, 'constraints');
+  const constraints = collectList(firstStage, 'constraints');
   const made = [...firstStage, ...applyRules(secondStageRules, { ...context, constraints })];
-  const value = planOf(context, made, readerLines.flat(), offers);
+  const value = assemblePlan(context, made, readerLines.flat(), offers);
   return {
     value,
     diagnostics: [
-      ...gathered(made, 'diagnostics'),
-      ...(companion ? companionMessages(companion, context, value) : []),
-      ...commandPasswords(cluster.configurations),
+      ...collectList(made, 'diagnostics'),
+      ...(companion ? checkCompanionFile(companion, context, value) : []),
+      ...reportCommandPasswords(cluster.configurations),
       ...reportUnstorableValues(value),
       ...reportUnitsWithoutProcess(value),
-      ...manualStepsOf(value.fates).map(({ title, instruction, from: [first] }) =>
+      ...createDefaultManualSteps(value.fates).map(({ title, instruction, from: [first] }) =>
         reportManualStep(title.replace('Carry over ', ''), instruction, spanOfPlace(first)),
       ),
     ],
   };
 }
 
-/** What a rule has made, with its name. */
-type Made = Contribution & { readonly rule: string };
+/** A contribution to the plan, with the name of the rule that returned it. */
+type RuleResult = Contribution & { readonly rule: string };
 
-function applyRules<Context extends RuleContext>(rules: readonly Rule<Context>[], context: Context): Made[] {
+function applyRules<Context extends RuleContext>(
+  rules: readonly Rule<Context>[],
+  context: Context,
+): RuleResult[] {
   return rules.flatMap((rule) => [rule.apply(context)].flat().map((part) => ({ ...part, rule: rule.name })));
 }
 
-function planOf(
+function assemblePlan(
   context: RuleContext,
-  made: readonly Made[],
+  made: readonly RuleResult[],
   readerLines: readonly ReaderLine[],
   offers: readonly CheckOffer[],
 ): PlanBody {
   const { cluster, options, groups } = context;
-  const { resources, orders } = withMigration(completeGroups(made), groups);
-  const instances = groups.map(planInstance);
+  const { resources, orders } = enableLiveMigration(completeGroups(made), groups);
+  const instances = groups.map(buildPlanInstance);
   const outcomesByRule = made.flatMap(({ outcomes = [], rule }) =>
     outcomes.map((outcome) => ({ ...outcome, rule })),
   );
   const names = pickExampleNames({ instances, resources });
   const outcomes = decideOutcomes(cluster.configurations, readerLines, outcomesByRule, names);
-  const balancers = gathered(made, 'balancers');
-  const followed = gathered(made, 'followed');
+  const balancers = collectList(made, 'balancers');
+  const followed = collectList(made, 'followed');
   const scripts = findNeededScripts(context);
   const files = new Set(cluster.configurations.map(({ file }) => file));
   return {
     sources: [...files, ...(options.companion ? [options.companion.file] : [])],
     release: options.keepalived ?? defaultRelease,
     agents: chooseProfile(options),
-    nodes: planNodes(cluster, options),
-    cluster: clusterSettings(made),
+    nodes: buildPlanNodes(cluster, options),
+    cluster: mergeClusterSettings(made),
     instances,
-    properties: gathered(made, 'properties'),
+    properties: collectList(made, 'properties'),
     resources,
-    constraints: distinctRuleIds(gathered(made, 'constraints'), resources),
-    colocations: gathered(made, 'colocations'),
-    orders: [...gathered(made, 'orders'), ...orders],
+    constraints: distinctRuleIds(collectList(made, 'constraints'), resources),
+    colocations: collectList(made, 'colocations'),
+    orders: [...collectList(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),
-    fencingLevels: gathered(made, 'fencingLevels'),
-    alerts: gathered(made, 'alerts'),
+    fencingLevels: collectList(made, 'fencingLevels'),
+    alerts: collectList(made, 'alerts'),
     ...(balancers.length > 0 && { balancers }),
     ...(offers.length > 0 && { offers }),
-    secrets: gathered(made, 'secrets'),
+    secrets: collectList(made, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
-    files: filesOf(made),
-    manualSteps: [...gathered(made, 'manualSteps'), ...manualStepsOf(outcomes)],
+    files: collectFiles(made),
+    manualSteps: [...collectList(made, 'manualSteps'), ...createDefaultManualSteps(outcomes)],
     fates: outcomes,
   };
 }
 
-/** What all rules have added to one list, in their order. */
-function gathered<Name extends Exclude<keyof Contribution, 'cluster'>>(
+/** Concatenates one list, such as the resources, from all contributions in their order. */
+function collectList<Name extends Exclude<keyof Contribution, 'cluster'>>(
   made: readonly Contribution[],
   name: Name,
 ) {
   return made.flatMap((part): readonly NonNullable<Contribution[Name]>[number][] => part[name] ?? []);
 }
 
-function companionMessages(
+function checkCompanionFile(
   companion: Companion,
   { cluster, groups }: RuleContext,
   plan: PlanBody,
@@ -193,8 +201,8 @@ function companionMessages(
   ];
 }
 
-/** Each agent once. */
-function filesOf(made: readonly Contribution[]): PlanFile[] {
+/** Lists the files to install on the nodes, without duplicates. */
+function collectFiles(made: readonly Contribution[]): PlanFile[] {
   const files = made.flatMap(({ resources = [], files: own = [] }) => [
     ...listAgentFilesForResources(resources),
     ...own,
@@ -202,7 +210,7 @@ function filesOf(made: readonly Contribution[]): PlanFile[] {
   return [...new Map(files.map((file) => [`${file.node}:${file.path}`, file])).values()];
 }
 
-function nothingHeld(cluster: FailoverCluster): Diagnostic {
+function reportNoVips(cluster: FailoverCluster): Diagnostic {
   const [first] = cluster.groups;
   const at = first?.instances[0]?.members[0]?.configured.directive.directive.span;
   return report(pacemakerFindings.noAddresses, {
@@ -213,38 +221,42 @@ function nothingHeld(cluster: FailoverCluster): Diagnostic {
   });
 }
 
-/** With the addresses of the companion file, if it has some: a node may have more links than those that VRRP uses. */
-function planNodes(cluster: FailoverCluster, { companion }: TranslateOptions): PlanNode[] {
-  const told = new Map(companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
+/**
+ * Lists the nodes of the plan. Addresses from kp2pcm.yaml take precedence, because Corosync may have more
+ * links than VRRP used.
+ */
+function buildPlanNodes(cluster: FailoverCluster, { companion }: TranslateOptions): PlanNode[] {
+  const configured = new Map(companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
   return cluster.nodes.map(({ name, named, addresses, file }, index) => ({
     name,
-    addresses: told.get(name)?.map(({ value }) => value) ?? addresses,
+    addresses: configured.get(name)?.map(({ value }) => value) ?? addresses,
     ...(file !== undefined && { file }),
     ...(!named && { variable: `NODE${index + 1}` }),
   }));
 }
 
-/** Every setting has a rule that makes it: a missing one is a defect. */
-function clusterSettings(made: readonly Contribution[]): ClusterSettings {
+/** Merges the cluster settings of all rules. Each required setting is always provided by one of the rules. */
+function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
   const parts = made.flatMap(({ cluster }) => (cluster ? [cluster] : []));
   const settings = Object.assign({}, ...parts) as ClusterSettings;
   return { ...settings, origins: Object.assign({}, ...parts.map(({ origins }) => origins)) };
 }
 
 /**
- * The groups with the meta attributes and the members that other rules add, and interleave for clones that others depend on:
- * without it a restart on one node would restart what depends on it on all.
+ * Adds to each resource group the members and meta attributes that other rules have contributed. Also sets
+ * interleave on clones that appear in colocations or orders. Without interleave, restarting a clone on one
+ * node would restart its dependent resources on all nodes.
  */
 function completeGroups(made: readonly Contribution[]): Resource[] {
-  const groupMeta = groupedBy(gathered(made, 'groupMeta'), ({ group }) => group);
-  const joining = groupedBy(gathered(made, 'groupMembers'), ({ group }) => group);
+  const groupMeta = groupedBy(collectList(made, 'groupMeta'), ({ group }) => group);
+  const joining = groupedBy(collectList(made, 'groupMembers'), ({ group }) => group);
   const needed = new Set(
     made.flatMap(({ colocations = [], orders = [] }) => [
       ...colocations.flatMap((colocation) => [colocation.resource, colocation.with]),
       ...orders.flatMap(({ first, second }) => [first, second]),
     ]),
   );
-  return gathered(made, 'resources').map((resource) => {
+  return collectList(made, 'resources').map((resource) => {
     if (resource.kind === 'clone' && needed.has(resource.id))
       return { ...resource, meta: { interleave: 'true', ...resource.meta } };
     if (resource.kind !== 'group') return resource;
@@ -259,7 +271,7 @@ function completeGroups(made: readonly Contribution[]): Resource[] {
   });
 }
 
-function planInstance(group: MovingGroup): PlanInstance {
+function buildPlanInstance(group: MovingGroup): PlanInstance {
   const { source } = group;
   return {
     instances: source.instances.map(({ name }) => name),
@@ -282,12 +294,15 @@ function planInstance(group: MovingGroup): PlanInstance {
       ...(instance && { state: instance.state.value, nopreempt: !instance.preempts.value }),
     })),
     preempts: !decideStickiness(group).sticky,
-    failoverMs: keepalivedFailoverMs(group),
+    failoverMs: computeKeepalivedFailoverMs(group),
   };
 }
 
-/** Manual steps of the default outcomes, one for each reason. */
-function manualStepsOf(outcomes: readonly Fate[]): ManualStep[] {
+/**
+ * Creates a manual step for the lines whose default outcome is `manual`. Lines with the same instruction
+ * share one step.
+ */
+function createDefaultManualSteps(outcomes: readonly Fate[]): ManualStep[] {
   const left = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
   const byInstruction = groupedBy(left, ({ reason, wayOut }) => `${reason} ${wayOut}`);
   return [...byInstruction].map(([instruction, found]) => {

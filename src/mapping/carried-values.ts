@@ -4,25 +4,26 @@ import { spanOfPlace } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
 
 /**
- * Whether Pacemaker's tools keep a text in the cluster's configuration. They write XML themselves: what they must escape
- * after a character of several bytes cuts off the rest, or is not escaped, which makes the file invalid XML.
- * A tab becomes four spaces, a line feed a backslash and an n (cibadmin of 2.1.5, tested with random texts: no others
- * are lost). pcs refuses an empty value.
+ * True if Pacemaker's tools store this text in the CIB unchanged.
+ *
+ * The tools write XML themselves. If a character that needs escaping follows a multibyte character, they cut
+ * off the text or write invalid XML. They also turn a tab into four spaces and a line feed into a backslash
+ * and an n. Tests of cibadmin 2.1.5 with random texts found no other changes. pcs rejects an empty value.
  */
 export function isCarried(text: string): boolean {
   return text !== '' && !/[\p{Cc}\p{Cs}\ufffe\uffff]/u.test(text) && !/[^ -~].*[&<"]/su.test(text);
 }
 
-/** Values of a plan that Pacemaker's tools would change, or that break the configuration: then nothing is written. */
+/** Reports an error for each value in the plan that Pacemaker's tools would change or could not store. */
 export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
-  const isLost = (owner: string, name: string, value: string) => {
-    // A text equal to the placeholder of another secret would be replaced by it.
+  const isUnstorable = (owner: string, name: string, value: string) => {
+    // A value that equals the placeholder of another parameter's secret would be replaced with that secret.
     const isTaken = placeholders.has(value) && value !== `@secret:${owner}:${name}@`;
     return isTaken || !isCarried(value);
   };
   const owners = [
-    ...resources.map((resource) => ({ ...resource, lists: valuesOf(resource) })),
+    ...resources.map((resource) => ({ ...resource, lists: listAttributeSets(resource) })),
     ...alerts.map((alert) => ({
       ...alert,
       lists: [alert.options, Object.fromEntries(alert.recipients.map(({ id, value }) => [id, value]))],
@@ -31,7 +32,7 @@ export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody)
   return owners.flatMap(({ id, origin, lists }) =>
     lists
       .flatMap((list) => Object.entries(list))
-      .filter(([name, value]) => isLost(id, name, value))
+      .filter(([name, value]) => isUnstorable(id, name, value))
       .map(([name, value]) =>
         report(pacemakerFindings.valueNotCarried, {
           summary: `Pacemaker’s tools cannot store ${name} of ${id}`,
@@ -46,7 +47,7 @@ export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody)
   );
 }
 
-function valuesOf(resource: Resource): Readonly<Record<string, string>>[] {
+function listAttributeSets(resource: Resource): Readonly<Record<string, string>>[] {
   if (resource.kind !== 'primitive') return [resource.meta];
   const { attributes, attributesOnNodes = [], operations, meta } = resource;
   return [

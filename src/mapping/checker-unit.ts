@@ -1,12 +1,13 @@
-/** The unit in which Keepalived continues as a health checker. */
+/** The systemd unit that runs Keepalived as an LVS health checker after the migration. */
 export const checkerUnit = 'keepalived-checker.service';
 export const checkerUnitPath = `/etc/systemd/system/${checkerUnit}`;
 export const checkerFilePath = '/etc/keepalived/keepalived-checker.conf';
 
 /**
- * A separate unit, not a drop-in for that of the package: before the cutover it does nothing, even if Keepalived is restarted;
- * after it the package's unit stays stopped and disabled; and starting either one stops the other. Type=simple works with
- * every release: units of the packages fork or notify, depending on the build.
+ * The unit file of the health checker. It is a separate unit rather than a drop-in for keepalived.service, so
+ * it has no effect before the cutover, even if Keepalived restarts. After the cutover, keepalived.service
+ * stays stopped and disabled, and starting either unit stops the other. Type=simple works with every
+ * Keepalived release, whereas the packaged units differ by build.
  */
 export const checkerUnitText = `[Unit]
 Description=Keepalived as health checker: it balances services, and Pacemaker holds the addresses

@@ -26,9 +26,10 @@ import { pacemakerFindings } from './findings.ts';
 export type RuleOutcome = FateInWords & { readonly directive: BoundDirective };
 
 /**
- * The place of a member in its group, which starts them in this order and stops them in reverse: what must be
- * running before clients reach the address (a file system, its exports), the addresses, routes and rules that need them,
- * services that bind to them, and last the agent that reports the move.
+ * The positions that a member can have in a resource group. Pacemaker starts the members in this order and
+ * stops them in reverse. First come the resources that must run before clients reach the VIPs, such as a file
+ * system. Then follow the VIPs, the routes and rules, the services that bind to the VIPs, and last the agent
+ * that reports the move.
  */
 export const memberPlaces = [
   'before addresses',
@@ -38,7 +39,10 @@ export const memberPlaces = [
   'notify',
 ] as const;
 
-/** Lists of the plan to which every rule may add. With resources come the files of the kp2pcm agents that they use. */
+/**
+ * The lists of the plan to which a rule can add elements. The files of the kp2pcm agents that resources use
+ * are added automatically.
+ */
 type PlanLists = Omit<
   PlanBody,
   | 'sources'
@@ -53,15 +57,15 @@ type PlanLists = Omit<
   | 'plain'
 >;
 
-/** What a rule adds to the plan. */
+/** The resources, constraints, outcomes and messages that a rule adds to the plan. */
 export interface Contribution extends Partial<PlanLists> {
-  /** Members for groups that the rule `instance` makes, in their order. */
+  /** Additional members for the resource groups that the rule `instance` creates, in start order. */
   readonly groupMembers?: readonly {
     readonly group: string;
     readonly place: (typeof memberPlaces)[number];
     readonly members: readonly string[];
   }[];
-  /** Meta attributes for groups that another rule makes. */
+  /** Additional meta attributes for resource groups that another rule creates. */
   readonly groupMeta?: readonly { readonly group: string; readonly meta: Readonly<Record<string, string>> }[];
   readonly cluster?: Partial<Omit<ClusterSettings, 'origins'>> & {
     readonly origins?: Partial<ClusterSettings['origins']>;
@@ -70,7 +74,7 @@ export interface Contribution extends Partial<PlanLists> {
   readonly diagnostics?: readonly Diagnostic[];
 }
 
-/** The lines with these keywords in the global_defs of a node. */
+/** Returns the lines in a node's global_defs blocks that have one of these keywords. */
 export function findGlobalLines(
   { directives }: Pick<NodeConfiguration, 'directives'>,
   ...keywords: readonly string[]
@@ -79,12 +83,12 @@ export function findGlobalLines(
   return blocks.flatMap((block) => childrenNamed(block, ...keywords));
 }
 
-/** A place in the plan, for a message. */
+/** Converts a source location that is stored in the plan to the span that a message needs. */
 export function spanOfPlace(place: Place | undefined): Span | undefined {
   return place && { ...place, endLine: place.line, endColumn: place.column };
 }
 
-/** The places of directives, or of values of the companion file, each once. */
+/** Returns the source locations of directives or of values in kp2pcm.yaml, without duplicates. */
 export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]): Place[] {
   const places = sources.flatMap((source) =>
     source ? [placeOf('directive' in source ? source.directive.span : source)] : [],
@@ -92,7 +96,10 @@ export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]
   return [...new Map(places.map((place) => [Object.values(place).join(':'), place])).values()];
 }
 
-/** Makes the outcomes of several directives with one reason. A kind that may be a loss needs a workaround. */
+/**
+ * Gives the same outcome to several directives. The kinds `approximate` and `manual` also require a
+ * workaround.
+ */
 export function assignOutcome<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
   kind: Kind,
@@ -118,7 +125,10 @@ export function createOrigin(
   return { rule, fidelity, why, from: placesOf(sources) };
 }
 
-/** Lines that the administrator carries over before the migration: a manual step, a warning, and the outcomes of the lines and their blocks. */
+/**
+ * Creates the manual step, the warning and the outcomes for lines that the administrator must carry over
+ * before the migration. The lines inside their blocks get the same outcome.
+ */
 export function requireManualStep(
   title: string,
   from: readonly [BoundDirective, ...BoundDirective[]],
@@ -133,7 +143,7 @@ export function requireManualStep(
   };
 }
 
-/** The warning about something that the administrator carries over. */
+/** Creates the warning that the administrator must carry something over manually. */
 export function reportManualStep(
   what: string,
   instruction: string,
@@ -146,11 +156,11 @@ export function reportManualStep(
 
 export type PrimitiveParts = Pick<Primitive, 'id' | 'agent' | 'origin'> &
   Partial<Omit<Primitive, 'kind' | 'operations'>> & {
-    /** All of them, or how often it is monitored. */
+    /** Either the complete list of operations, or just the interval of the monitor operation. */
     readonly operations?: readonly Operation[] | string;
   };
 
-/** A primitive; by default it is monitored every 10 s, with a timeout of 20 s. */
+/** Creates a primitive resource. By default it is monitored every 10 s, with a timeout of 20 s. */
 export function createPrimitive(parts: PrimitiveParts): Primitive {
   const { id, agent, attributes = {}, attributesOnNodes, operations = '10s', meta = {}, origin } = parts;
   return {
@@ -169,27 +179,27 @@ export function createPrimitive(parts: PrimitiveParts): Primitive {
 }
 
 /**
- * Its failures do not affect addresses: a failed start, monitor or stop is ignored. With `comesBack` it is
- * started again after a failed monitor.
+ * Returns operations that make Pacemaker ignore a failed start, monitor or stop, so that the resource cannot
+ * affect the VIPs. With `restartsAfterFailure`, Pacemaker does restart the resource after a failed monitor.
  */
-export function createFailureIgnoringOperations(interval: string, comesBack = false): Operation[] {
+export function createFailureIgnoringOperations(interval: string, restartsAfterFailure = false): Operation[] {
   const always = { timeout: '20s', 'on-fail': 'ignore' };
   return [
-    { name: 'monitor', options: { interval, ...(comesBack ? { timeout: '20s' } : always) } },
+    { name: 'monitor', options: { interval, ...(restartsAfterFailure ? { timeout: '20s' } : always) } },
     { name: 'start', options: always },
     { name: 'stop', options: always },
   ];
 }
 
-/** Meta attributes for a clone that Pacemaker tries again after a failed start, without a cleanup by the administrator. */
+/** Meta attributes that make Pacemaker retry a failed start after a minute, without a manual cleanup. */
 export const retriedAfterFailure = { 'failure-timeout': '60s' } as const;
 
-/** The clone of a primitive, on every node. */
+/** Creates a clone that runs the primitive on every node. */
 export function createClone({ id, origin }: Pick<Primitive, 'id' | 'origin'>): Clone {
   return { kind: 'clone', id: `${id}-clone`, of: id, meta: {}, origin };
 }
 
-/** Bans a resource from all other nodes of the cluster. */
+/** Bans a resource from every cluster node that is not in `nodes`. */
 export function banFromOtherNodes(
   resource: string,
   nodes: readonly string[],
@@ -207,7 +217,7 @@ export function banFromOtherNodes(
     }));
 }
 
-/** A clone of an agent on these nodes only. */
+/** Clones a primitive and bans the clone from every cluster node that is not in `nodes`. */
 export function cloneOnNodes(
   agent: Primitive,
   nodes: readonly string[],
@@ -219,7 +229,7 @@ export function cloneOnNodes(
   return { resources: [agent, clone], constraints: banFromOtherNodes(clone.id, nodes, cluster, originFor) };
 }
 
-/** `every node`, or the names if it concerns only some: `n1 and n3`. */
+/** Formats node names for a sentence, such as `n1 and n3`. Returns `every node` if the list has all nodes. */
 export function formatNodeNames(
   concerned: readonly string[],
   { nodes }: Pick<FailoverCluster, 'nodes'>,
@@ -247,7 +257,7 @@ const purposes: Readonly<Record<AgentName, string>> = {
   vmac: 'agent for interfaces with a virtual MAC address',
 };
 
-/** The files that an agent needs, its own last. */
+/** Returns the file of a kp2pcm agent, preceded by the files of the agents that it is based on. */
 function collectAgentFiles(name: AgentName): PlanFile[] {
   const behind = agentBehind(name);
   const own: PlanFile = {
@@ -259,14 +269,16 @@ function collectAgentFiles(name: AgentName): PlanFile[] {
   return [...(behind ? collectAgentFiles(behind) : []), own];
 }
 
-/** The files of the kp2pcm agents that these resources use. */
+/** Returns the files of all kp2pcm agents that these resources use. */
 export function listAgentFilesForResources(resources: readonly Resource[]): PlanFile[] {
   return resources.flatMap((resource) =>
     resource.kind === 'primitive' ? listFilesForAgent(resource.agent) : [],
   );
 }
 
-/** The files for an agent such as `ocf:kp2pcm:vip`. An agent of the distribution needs none. */
+/**
+ * Returns the files to install for an agent such as `ocf:kp2pcm:vip`. The distribution's agents need none.
+ */
 export function listFilesForAgent(agent: string): PlanFile[] {
   const name = /^ocf:kp2pcm:(.+)$/.exec(agent)?.[1];
   return name ? collectAgentFiles(name as AgentName) : [];

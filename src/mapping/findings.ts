@@ -1,6 +1,6 @@
 import { findings } from '../../grammar/source/diagnostic.ts';
 
-/** Messages of the translation into Pacemaker's terms. */
+/** The codes and explanations of the messages that the translation to Pacemaker can report. */
 export const pacemakerFindings = findings({
   noAddresses: `KP301 error: no instance has a VIP
     There is nothing for Pacemaker to run. No vrrp_instance has a virtual_ipaddress entry that Keepalived uses, and none has scripts, routes or rules that depend on its state.`,

@@ -6,10 +6,13 @@ import { assignOutcome, findGlobalLines } from './contribution.ts';
 import { fifosOf, findOwnersToNotify } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
-/** The files that checks, notify scripts and readers of FIFOs start on each node: the plan contains none of them. */
+/**
+ * Lists the script files that checks, notify scripts and FIFO readers run on each node. The plan does not
+ * install these files, so they must already exist.
+ */
 export function findNeededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
   const found = new Map<string, NeededScript>();
-  const need = (
+  const recordScript = (
     node: string,
     { argv, user, from }: Pick<NotifyScript, 'argv' | 'user' | 'from'>,
     files: readonly Pick<NeededScript, 'path' | 'access'>[] = startedFiles(argv),
@@ -24,15 +27,20 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
   for (const { node, scripts } of cluster.configurations)
     for (const script of scripts)
       if (tracked.has(script.name))
-        need(node, { ...script, from: childrenNamed(script.directive, 'script')[0] ?? script.directive });
+        recordScript(node, {
+          ...script,
+          from: childrenNamed(script.directive, 'script')[0] ?? script.directive,
+        });
   for (const { members } of findOwnersToNotify(cluster, groups, services.replaced))
-    for (const { node, configured } of members) for (const script of configured.scripts) need(node, script);
+    for (const { node, configured } of members)
+      for (const script of configured.scripts) recordScript(node, script);
   for (const configuration of cluster.configurations)
-    for (const { script } of fifosOf(configuration)) if (script) need(configuration.node, script);
-  // The checkers start theirs as before: these are only looked into.
+    for (const { script } of fifosOf(configuration)) if (script) recordScript(configuration.node, script);
+  // Keepalived still runs the LVS scripts. The preflight only scans them for commands that start or stop
+  // Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
     for (const script of virtualServers.flatMap(serverScripts))
-      need(
+      recordScript(
         node,
         { ...script, user: undefined },
         startedFiles(script.argv).flatMap(({ path }) =>
@@ -57,7 +65,10 @@ export const scriptSecurity: Rule = {
   },
 };
 
-/** Whether root runs a script that no package brings, so that somebody else may be able to write it. */
+/**
+ * True if root runs the script and it is outside the system's bin directories, so that another user might be
+ * able to modify it.
+ */
 export function isCustomScriptRunAsRoot({ user = 'root', access, path }: NeededScript): boolean {
   return user === 'root' && access !== 'look' && !/^\/(?:usr\/)?s?bin\//.test(path);
 }

@@ -2,11 +2,12 @@ import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { Primitive } from '../plan/plan.ts';
 
 /**
- * Gives an agent of kp2pcm a default for each parameter that is set by a rule per node.
+ * Gives a resource of a kp2pcm agent a default value for each parameter that is set per node.
  *
- * Pacemaker probes every resource on every node, also on a node that has no rule: a bystander, or a node that is added later. If
- * a probe fails for a missing parameter, Pacemaker stops the resource in the whole cluster. ocf:heartbeat:IPaddr2 needs no
- * default: its probe succeeds without nic, and on a new node it finds the interface by the route.
+ * Pacemaker probes every resource on every node, including nodes that have no value of their own, such as a
+ * node that is added later. If a probe fails because a parameter is missing, Pacemaker stops the resource in
+ * the whole cluster. IPaddr2 needs no default, because its probe succeeds without nic and it finds the
+ * interface from the routing table.
  */
 export function addDefaultParameters(resource: Primitive): Primitive {
   // The default must not depend on the order in which the nodes are given.

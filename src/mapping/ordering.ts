@@ -2,7 +2,10 @@ import type { Colocation, Order } from '../plan/plan.ts';
 import type { Contribution } from './contribution.ts';
 import type { MovingGroup } from './model/moving-group.ts';
 
-/** Optional: it applies if both start, or stop, in one transition. */
+/**
+ * Creates an optional order constraint. Pacemaker applies it only if both resources start or stop in the same
+ * transition.
+ */
 export function createOptionalStartOrder(first: string, second: string, origin: Order['origin']): Order {
   return {
     id: `${first}-then-${second}`,
@@ -16,9 +19,10 @@ export function createOptionalStartOrder(first: string, second: string, origin: 
 }
 
 /**
- * A group that runs where a clone does. On a node that returns, Keepalived waits until its check succeeds; Pacemaker would
- * move the addresses there while the service starts, and back if the start fails. On a node that leaves, the service goes
- * last. Both apply only if they happen in one transition.
+ * Returns the colocation of a resource group with a cloned service, and the optional orders that go with it.
+ * The VIPs leave a node only after the service has started on the next node, just as Keepalived waited for
+ * its check to succeed. Without the orders, Pacemaker would move the VIPs while the service is starting, and
+ * move them back if the start fails.
  */
 export function colocateWithClone(
   colocation: Colocation,
@@ -37,7 +41,8 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // Of a group Pacemaker orders only what starts and stops: its first member is the one that migrates first.
+  // An order on a group affects only starts and stops, so a migration needs its own order on the group's
+  // first member.
   const migration =
     form === 'migrating' && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];
   return { colocations: [colocation], orders: [...migration, order] };

@@ -11,9 +11,11 @@ import { defaultOutcomeOf } from './default-outcomes/index.ts';
 export const defaultRuleName = 'disposition';
 
 /**
- * Gives every directive of the input exactly one outcome. What Keepalived ignores or does not know needs no rule; then the
- * outcomes of the rules apply; what no rule handles has a default outcome.
- * Two rules with different outcomes for one directive are a defect of kp2pcm, not of the input: that throws.
+ * Gives every directive of the input exactly one outcome. If Keepalived ignores a directive or does not know
+ * it, that is its outcome. Otherwise the outcome from a rule applies, and failing that the default outcome of
+ * the keyword.
+ *
+ * Throws if two rules give different outcomes to one directive, because that is a bug in kp2pcm.
  */
 export function decideOutcomes(
   configurations: readonly NodeConfiguration[],
@@ -21,26 +23,28 @@ export function decideOutcomes(
   byRule: readonly (RuleOutcome & { readonly rule: string })[],
   names: ExampleNames,
 ): Fate[] {
-  const spoken = new Map<BoundDirective, RuleOutcome & { readonly rule: string }>();
+  const ruleOutcomes = new Map<BoundDirective, RuleOutcome & { readonly rule: string }>();
   for (const outcome of byRule) {
-    const other = spoken.get(outcome.directive);
+    const other = ruleOutcomes.get(outcome.directive);
     if (other && (other.rule !== outcome.rule || other.fate !== outcome.fate)) {
       throw new Error(
         `two outcomes for ${outcome.directive.path}: ${other.rule} says ${other.fate}, ${outcome.rule} says ${outcome.fate}`,
       );
     }
-    if (!other) spoken.set(outcome.directive, outcome);
+    if (!other) ruleOutcomes.set(outcome.directive, outcome);
   }
   const settled = configurations.flatMap((configuration) =>
-    [...walkBound(configuration.directives)].map((bound) => settle(bound, configuration, spoken, names)),
+    [...walkBound(configuration.directives)].map((bound) =>
+      decideOutcome(bound, configuration, ruleOutcomes, names),
+    ),
   );
-  return mergeReadings([...settled, ...readerLines.map(createReaderOutcome)]);
+  return mergeOutcomesOfSharedLines([...settled, ...readerLines.map(createReaderOutcome)]);
 }
 
-function settle(
+function decideOutcome(
   bound: BoundDirective,
   { ignored }: NodeConfiguration,
-  spoken: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
+  ruleOutcomes: ReadonlyMap<BoundDirective, RuleOutcome & { readonly rule: string }>,
   names: ExampleNames,
 ): Fate {
   const common = { ...placeOf(bound.directive.span), path: bound.path };
@@ -48,23 +52,27 @@ function settle(
     return { ...common, fate: 'unknown', reason: bound.verdict.reason, rule: 'daemon' };
   const reason = ignored.get(bound);
   if (reason !== undefined) return { ...common, fate: 'ignored', reason, rule: 'daemon' };
-  const own = spoken.get(bound);
+  const own = ruleOutcomes.get(bound);
   if (own) {
     const { directive: _, ...words } = own;
     return { ...common, ...words };
   }
   const defaultOutcome = defaultOutcomeOf(bound.keywords, names);
-  const words = isLoss(defaultOutcome.fate) && isBare(bound, ignored) ? bare : defaultOutcome;
+  const words =
+    isLoss(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
 }
 
-const bare = {
+const emptyBlockOutcome = {
   fate: 'not-needed',
   reason: 'This block contains nothing that Keepalived uses, so it had no effect.',
 } as const;
 
-/** A block without entries: init scripts and templates write such blocks. A block with a name has an effect by its name. */
-function isBare(
+/**
+ * True if a block has no effective lines, as templates often produce. A block with a name never counts as
+ * empty, because the name alone has an effect.
+ */
+function isEmptyBlock(
   { directive: { block, words }, children }: BoundDirective,
   ignored: NodeConfiguration['ignored'],
 ): boolean {
@@ -97,25 +105,27 @@ function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate
 }
 
 /**
- * A line that several nodes read (a shared file) has one outcome: the least faithful of theirs. A directive that a
- * sequence repeats has one for each of its texts.
+ * Merges the outcomes of a line that several nodes read from a shared file, and keeps the worst of them. A
+ * line that a sequence repeats keeps one outcome for each expansion.
  */
-function mergeReadings(settled: readonly Fate[]): Fate[] {
+function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // If a line with an `@id` applies on some node, the line itself has its outcome.
+  // If a line with an `@id` condition applies on some node, its directive has the outcome, and the condition
+  // needs none.
   const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(lineOf));
   const merged = new Map<string, Fate>();
   for (const outcome of settled) {
     if (isCondition(outcome) && holding.has(lineOf(outcome))) continue;
     const key = `${lineOf(outcome)}:${outcome.column}:${outcome.path}`;
     const known = merged.get(key);
-    if (!known || faithfulness.indexOf(outcome.fate) > faithfulness.indexOf(known.fate))
+    if (!known || kindsBySeverity.indexOf(outcome.fate) > kindsBySeverity.indexOf(known.fate))
       merged.set(key, outcome);
   }
-  return [...merged.values()].sort(byPlace);
+  return [...merged.values()].sort(compareByLocation);
 }
 
-const faithfulness: readonly FateKind[] = [
+/** The kinds of outcome, from the least to the most serious. */
+const kindsBySeverity: readonly FateKind[] = [
   'ignored',
   'not-needed',
   'exact',
@@ -125,6 +135,6 @@ const faithfulness: readonly FateKind[] = [
   'manual',
 ];
 
-function byPlace(a: Fate, b: Fate): number {
+function compareByLocation(a: Fate, b: Fate): number {
   return compareText(a.file, b.file) || a.line - b.line || a.column - b.column || compareText(a.path, b.path);
 }

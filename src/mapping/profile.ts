@@ -2,7 +2,10 @@ import { type AddressForm, addressFormsOf, needsFastProfile, profileOf } from '.
 import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 
-/** The profile of the new plan: an option decides first, then the earlier plan. Everything else is standard. */
+/**
+ * Chooses the agent profile. Command line options take precedence over the earlier plan, and the default is
+ * `standard`.
+ */
 export function chooseProfile({ agents, addresses, earlierPlan, former }: TranslateOptions): AgentProfile {
   if (agents) return agents;
   if (addresses && needsFastProfile(addresses)) return 'fast';
@@ -10,7 +13,10 @@ export function chooseProfile({ agents, addresses, earlierPlan, former }: Transl
   return [...(former?.values() ?? [])].some(needsFastProfile) ? 'fast' : 'standard';
 }
 
-/** Returns a function that gives the form of a group's VIPs. A group of an earlier fast plan keeps its form. */
+/**
+ * Returns a function that chooses how the VIPs of a group map to resources: separate, as one list, or
+ * migrating. A group from an earlier plan with the fast profile keeps the form that it had.
+ */
 export function chooseAddressForms(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseProfile(options) === 'standard') return () => 'single';
   const { addresses, earlierPlan, former } = options;

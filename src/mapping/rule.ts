@@ -7,15 +7,15 @@ import type { MovingGroup } from './model/moving-group.ts';
 import type { SettledServices } from './model/settled-services.ts';
 import type { Checks } from './model/tracking.ts';
 
-/** What every rule may read. */
+/** The facts that every rule can read. */
 export interface RuleContext {
   readonly cluster: FailoverCluster;
   readonly options: TranslateOptions;
-  /** Gives ids to what the rule adds. */
+  /** Hands out unique ids for the resources and constraints that a rule creates. */
   readonly ids: ElementIds;
-  /** The failover groups that become groups in Pacemaker, with the ids of their elements. */
+  /** The instances and sync groups that become resource groups in Pacemaker. */
   readonly groups: readonly MovingGroup[];
-  /** Those whose addresses are all in earlier groups: they become nothing in Pacemaker. */
+  /** The groups whose VIPs all belong to earlier groups. No resource group is created for them. */
   readonly emptied: readonly MovingGroup[];
   readonly checks: Checks;
   readonly services: SettledServices;
@@ -27,11 +27,12 @@ export interface PlacementContext extends RuleContext {
   readonly constraints: readonly Constraint[];
 }
 
-/** One sentence "X becomes Y". */
+/** One step of the translation, which turns a Keepalived feature into a part of the plan. */
 export interface Rule<Context extends RuleContext = RuleContext> {
   readonly name: string;
+  /** Describes the rule in docs/rules.md, in the form "X becomes Y". */
   readonly sentence: string;
-  /** One contribution, or several that are merged. */
+  /** Returns what the rule adds to the plan. Several contributions are merged. */
   readonly apply: (context: Context) => Contribution | readonly Contribution[];
 }
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { networkdFiles, staticScript } from '../../src/mapping/network/static-network.ts';
+import { generateNetworkdFiles, generateStaticScript } from '../../src/mapping/network/static-network.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { addresses, closeHosts, openHost } from './address-hosts.ts';
@@ -54,7 +54,7 @@ static_rules {
   from 192.0.2.2 table office preference 51
 }
 `;
-const filesOf = (text: string) => networkdFiles(understandText(text).value);
+const filesOf = (text: string) => generateNetworkdFiles(understandText(text).value);
 
 afterEach(closeHosts, 60_000);
 
@@ -103,10 +103,10 @@ describe('the lines for systemd-networkd', () => {
     async () => {
       const byScript = await openHost();
       const path = join(byScript.folder, 'static');
-      writeFileSync(path, staticScript(understandText(entries).value) ?? '');
+      writeFileSync(path, generateStaticScript(understandText(entries).value) ?? '');
       const { log } = byScript.run(['/bin/sh', path, 'start']);
       expect(log).toBe('');
-      expect(filesOf(entries).map(({ isInPart }) => isInPart)).toEqual([false, false]);
+      expect(filesOf(entries).map(({ needsUnit }) => needsUnit)).toEqual([false, false]);
       const byNetworkd = await openHost();
       // It does not take over what is there: "Numerical result out of range" (252).
       byNetworkd.ip(['address flush dev eth0', 'address flush dev eth1']);
@@ -124,7 +124,7 @@ describe('the lines for systemd-networkd', () => {
   it('name each word that has none there, and leave the entry to the unit', () => {
     const [file, ...others] = filesOf(unsayable);
     expect(others).toEqual([]);
-    expect(file).toMatchObject({ interface: 'eth0', isInPart: true });
+    expect(file).toMatchObject({ interface: 'eth0', needsUnit: true });
     const named = [...(file?.content.matchAll(/^# systemd.network\(5\) cannot express: (.*)$/gm) ?? [])];
     expect(named.map(([, words]) => words)).toEqual([
       'preferred_lft 900',

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Route, RoutingRule } from '../../src/keepalived/routing/routing-configuration.ts';
-import { routeParameters, ruleParameters } from '../../src/mapping/network/virtual-routing.ts';
+import { toRouteParameters, toRuleParameters } from '../../src/mapping/network/virtual-routing.ts';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from '../keepalived/understand-text.ts';
@@ -49,14 +49,14 @@ const routeResource = (route: Route, index: number): Resource => ({
   agent: 'ip-route',
   id: `route-${index}`,
   entry: route.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: routeParameters(route),
+  parameters: toRouteParameters(route),
 });
 
 const ruleResource = (rule: RoutingRule, index: number): Resource => ({
   agent: 'rule',
   id: `rule-${index}`,
   entry: rule.from.directive.words.map(({ value }) => value).join(' '),
-  parameters: ruleParameters(rule),
+  parameters: toRuleParameters(rule),
 });
 
 /** What each agent answers, by entry. */

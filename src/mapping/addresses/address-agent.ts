@@ -7,9 +7,12 @@ export const distributionAgent = 'ocf:heartbeat:IPaddr2';
 
 interface AddressAgent {
   readonly agent: string;
-  /** The parameters besides those that all agents for VIPs have. */
+  /** The parameters that this agent needs in addition to those that all VIP agents share. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Why the VIP needs an agent of kp2pcm although its group has one resource per VIP. */
+  /**
+   * Explains why the VIP needs a kp2pcm agent instead of IPaddr2. Absent if the profile alone decides the
+   * agent.
+   */
   readonly reason?: string;
 }
 
@@ -18,26 +21,28 @@ interface AddressAgent {
  *
  * @param byInterface whether the same address is on another interface too
  */
-export function agentOfAddress(
+export function chooseAddressAgent(
   address: VirtualAddress,
   byInterface: boolean,
   { profile, form }: Pick<MovingGroup, 'profile' | 'form'>,
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
-  const { words, parameters } = optionsBeyondIpAddr2(address);
-  // Like Keepalived, skip duplicate address detection. It takes seconds, and fails while an isolated node still has the VIP.
+  const { words, parameters } = listOptionsIpAddr2Lacks(address);
+  // Duplicate address detection is skipped, as in Keepalived. It takes seconds, and it fails while an
+  // isolated node still holds the VIP.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
     // Without arp_bg, IPaddr2 sends neighbour advertisements for a second before the next member of the group can start.
     return { agent: distributionAgent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
-  // Without this parameter ocf:kp2pcm:vip never prefers a single IPv6 address as a source.
+  // By default, ocf:kp2pcm:vip adds a /128 VIP as deprecated, so that it is not used as a source
+  // address. `preferred_lft forever` must therefore be passed on.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const own = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return own;
   const lacking = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard') return { ...own, reason: `${migratingAgent} ${lacking}` };
-  // The fast profile with `--addresses single` or `list` has the agents of 0.2.0.
+  // With `--addresses single` or `list`, the fast profile uses the same agents as kp2pcm 0.2.0.
   if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
   const otherwise = isIpv6
     ? 'manages it, like all IPv6 VIPs.'
@@ -46,10 +51,13 @@ export function agentOfAddress(
   return { agent, attributes, reason: `${agent} ${words.length > 0 ? lacking : otherwise}` };
 }
 
-/** The options of a VIP for which IPaddr2 has no parameter: as Keepalived's words, and as parameters of the kp2pcm agent. */
-function optionsBeyondIpAddr2(address: VirtualAddress) {
+/**
+ * Lists the options of a VIP that IPaddr2 does not support, both in Keepalived's syntax and as parameters of
+ * the kp2pcm agent.
+ */
+function listOptionsIpAddr2Lacks(address: VirtualAddress) {
   const { peer, scope } = address;
-  const refused = refusedOption(address);
+  const refused = findRejectedOption(address);
   const flags = ['home', 'mngtmpaddr', 'autojoin']
     .filter((flag) => address.unusual.includes(flag) && flag !== refused)
     .filter((flag) => flag === 'autojoin' || address.address.family === 'ipv6');
@@ -60,7 +68,7 @@ function optionsBeyondIpAddr2(address: VirtualAddress) {
       ...flags,
     ],
     parameters: {
-      // The agent compares it with the output of ip.
+      // The peer is normalised, because the agent compares it with the output of `ip`.
       ...(peer && { peer: formatIpAddress(peer.family, peer.value) }),
       ...(scope !== undefined && { scope }),
       ...Object.fromEntries(flags.map((flag) => [flag, 'true'])),
@@ -69,10 +77,10 @@ function optionsBeyondIpAddr2(address: VirtualAddress) {
 }
 
 /**
- * The option with which the kernel refuses the address (Linux 6.18 and Keepalived 2.2.7, which continues without the
- * address).
+ * Returns the option that makes the kernel reject this VIP, if there is one. Keepalived then continues
+ * without the VIP (observed with Linux 6.18 and Keepalived 2.2.7).
  */
-export function refusedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
+export function findRejectedOption({ address, prefixLength, unusual }: VirtualAddress): string | undefined {
   if (unusual.includes('autojoin') && !isMulticast(address, 'any')) return 'autojoin';
   if (unusual.includes('mngtmpaddr') && address.family === 'ipv6' && prefixLength !== 64) return 'mngtmpaddr';
   return undefined;

@@ -6,7 +6,10 @@ import { defaultWorkaroundOf, genericNames } from '../default-outcomes/index.ts'
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import type { Rule } from '../rule.ts';
 
-/** The default of IPaddr2, which is Keepalived's too (resource-agents 4.7 to 4.16). The kp2pcm agent has the same. */
+/**
+ * The default number of gratuitous ARP packets in Keepalived, IPaddr2 (resource-agents 4.7 to 4.16) and the
+ * kp2pcm agent.
+ */
 const usualCount = 5;
 
 export const announcement: Rule = {
@@ -26,23 +29,26 @@ export const announcement: Rule = {
       assignAnnouncementOutcomes(settings.announcement, wayOut),
     );
     const second = cluster.configurations.flatMap(({ globals, instances: users }) => [
-      ...secondBursts(globals.announcement, users, wayOut),
-      ...users.flatMap((user) => secondBursts(user.announcement, [user], wayOut)),
+      ...assignGarpDelayOutcome(globals.announcement, users, wayOut),
+      ...users.flatMap((user) => assignGarpDelayOutcome(user.announcement, [user], wayOut)),
     ]);
     return { outcomes: [...first, ...second] };
   },
 };
 
 /**
- * The parameters for the announcements of an address; none where the agent's defaults are Keepalived's. Where nodes differ,
- * the largest numbers: one announcement more does no harm.
+ * Returns the gratuitous ARP parameters for a VIP, leaving out values that equal the agent's defaults. If the
+ * nodes differ, the largest number is used, because an extra announcement does no harm.
  */
-export function announcementAttributes(group: MovingGroup, moving: MovingAddress): Record<string, string> {
+export function buildAnnouncementAttributes(
+  group: MovingGroup,
+  moving: MovingAddress,
+): Record<string, string> {
   const instance = group.source.instances.find(({ addresses }) => addresses.includes(moving.address));
-  const told = instance?.members.map(({ configured }) => configured.announcement) ?? [];
-  if (told.length === 0) return {};
-  const count = Math.max(...told.map(({ repeat }) => repeat.value));
-  const refreshing = told.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
+  const settings = instance?.members.map(({ configured }) => configured.announcement) ?? [];
+  if (settings.length === 0) return {};
+  const count = Math.max(...settings.map(({ repeat }) => repeat.value));
+  const refreshing = settings.filter(({ refreshSeconds }) => refreshSeconds.value > 0);
   const again = Math.max(0, ...refreshing.map(({ refreshRepeat }) => refreshRepeat.value));
   return {
     ...(count !== usualCount && { arp_count: String(count) }),
@@ -50,14 +56,17 @@ export function announcementAttributes(group: MovingGroup, moving: MovingAddress
   };
 }
 
-/** The line for a second announcement after a takeover, where all instances that use it repeat announcements anyway. */
-function secondBursts(
+/**
+ * Assigns the outcome of garp_master_delay if all instances that use this line repeat their announcements
+ * anyway.
+ */
+function assignGarpDelayOutcome(
   { delaySeconds: { from } }: Announcement,
   users: readonly Pick<VrrpInstance, 'announcement'>[],
   wayOut: string,
 ): RuleOutcome[] {
   const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // vrrp_min_garp sets several numbers.
+  // The delay can also come from vrrp_min_garp, which sets several values and has its own outcome.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
   return assignOutcome(
     [from],
@@ -71,11 +80,11 @@ function assignAnnouncementOutcomes(
   { repeat, refreshSeconds, refreshRepeat }: Announcement,
   wayOut: string,
 ): RuleOutcome[] {
-  const times = (count: number) => (count === 1 ? 'once' : `${count} times`);
-  const burst = `The resource agent announces a VIP ${times(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
-  // vrrp_min_garp sets several numbers; it is handled separately.
+  const formatTimes = (count: number) => (count === 1 ? 'once' : `${count} times`);
+  const burst = `The resource agent announces a VIP ${formatTimes(repeat.value)} when it starts (arp_count). IPaddr2 sends both ARP requests and ARP replies.`;
+  // vrrp_min_garp sets both the repeat count and the refresh values, but its line must get only one outcome.
   const lines = [refreshSeconds.from, refreshRepeat.from].filter((line) => line !== repeat.from);
-  const again = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${times(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
+  const again = `Keepalived announced each VIP again every ${refreshSeconds.value} s. The resource agents announce it ${formatTimes(refreshRepeat.value)} at each monitor operation, every 10 s (arp_count_refresh).`;
   const refreshing =
     refreshSeconds.value === 0
       ? assignOutcome(lines, 'equivalent', 'As with Keepalived, announcements are not repeated.')

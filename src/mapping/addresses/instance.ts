@@ -25,7 +25,10 @@ import type { Rule, RuleContext } from '../rule.ts';
 
 const name = 'instance';
 
-/** Monitor failures of an address before the group moves, and after how long they expire: Keepalived keeps none. */
+/**
+ * The group moves after three failed monitor operations. Failures expire after a minute, because Keepalived
+ * does not remember failures either.
+ */
 const recovery = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
 export const instance: Rule = {
@@ -35,11 +38,11 @@ export const instance: Rule = {
   apply({ cluster, groups, emptied }) {
     const known = new Set([...groups, ...emptied].map(({ source }) => source));
     const empty = cluster.groups.filter((group) => !known.has(group)).flatMap(configuredIn);
-    const listeners = findListeners(cluster);
+    const listeners = listStateReportChannels(cluster);
     return [
       ...groups.map(buildGroup),
       { outcomes: emptied.flatMap(assignEmptiedGroupOutcomes) },
-      ...empty.map((configured) => withoutAddresses(configured, listeners)),
+      ...empty.map((configured) => reportInstanceWithoutVips(configured, listeners)),
     ];
   },
 };
@@ -66,12 +69,18 @@ function buildGroup(group: MovingGroup): Contribution {
       },
     ],
     outcomes: instances.flatMap((configured) => assignInstanceOutcomes(configured, group)),
-    ...(!hasAddresses && withoutPlace(group, lines)),
+    ...(!hasAddresses && reportUnknownActiveNode(group, lines)),
   };
 }
 
-/** The scripts find the active node of a group by its addresses. */
-function withoutPlace({ id, source }: MovingGroup, lines: readonly BoundDirective[]): Contribution {
+/**
+ * Warns that migrate.sh cannot keep a group without VIPs on its current node, because it finds the active
+ * node by the VIPs.
+ */
+function reportUnknownActiveNode(
+  { id, source }: MovingGroup,
+  lines: readonly BoundDirective[],
+): Contribution {
   const detail =
     'Without a VIP, migrate.sh cannot find out which node is MASTER. At the cutover, Pacemaker starts the group on a node with the highest score and runs the scripts there. If another node was MASTER, whatever the scripts move is down for a few seconds.';
   const remedy = 'test what happens when the scripts run a second time on the MASTER';
@@ -102,10 +111,11 @@ function assignInstanceOutcomes(configured: VrrpInstance, { id, addresses }: Mov
     addresses.length > 0
       ? `Becomes the group ${id}, which runs all VIPs of the instance on one node.`
       : `Becomes the group ${id}, which has no VIP and runs on one node.`;
-  const told = 'This ID distinguished VRRP elections. Pacemaker uses the name of the group instead.';
+  const routerIdReason =
+    'This ID distinguished VRRP elections. Pacemaker uses the name of the group instead.';
   return [
     ...assignOutcome([configured.directive], 'equivalent', becomes),
-    ...assignOutcome([configured.virtualRouterId.from], 'not-needed', told),
+    ...assignOutcome([configured.virtualRouterId.from], 'not-needed', routerIdReason),
     ...assignOutcome(
       [configured.state.from],
       'not-needed',
@@ -125,19 +135,24 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
       'No action is needed if the VIPs may move with those groups. Otherwise list each VIP only in the instance whose priority, checks and scripts should apply, and translate again.',
     ),
     ...assignOutcome(
-      linesOfGroup(directive),
+      findGroupOnlyLines(directive),
       'not-needed',
       'The VIPs of this instance move with other groups, and this line does not affect those groups.',
     ),
   ]);
 }
 
-/** The commands that create the addresses also create the group with its scores, and nothing else of the instance. */
+/**
+ * Assigns outcomes to an instance whose group the administrator creates manually. The suggested commands
+ * create only the VIPs, the group and its scores.
+ */
 function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = childrenNamed(directive, ...carriedKeywords);
   const wayOut =
     'After you have created the VIP resources, add what the group needs: a location rule for a check or a link, `resource-stickiness` for nopreempt (`pcs resource meta`), or a resource for a route.';
-  const lines = linesOfGroup(directive).filter((line) => line !== priority.from && !carried.includes(line));
+  const lines = findGroupOnlyLines(directive).filter(
+    (line) => line !== priority.from && !carried.includes(line),
+  );
   const hand = 'You must create the group manually, with the commands listed for its VIPs';
   return [
     ...assignOutcome([directive], 'manual', `${hand}.`, wayOut),
@@ -151,8 +166,8 @@ function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleO
   ];
 }
 
-/** What global_defs lets Keepalived tell of every instance, apart from FIFOs and mail. */
-function findListeners({ configurations }: FailoverCluster): string[] {
+/** Lists the ways in which Keepalived reports the state of every instance, apart from FIFOs and mail. */
+function listStateReportChannels({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>
     configurations.some((configuration) => findGlobalLines(configuration, keyword).length > 0)
@@ -161,7 +176,7 @@ function findListeners({ configurations }: FailoverCluster): string[] {
   );
 }
 
-function withoutAddresses(
+function reportInstanceWithoutVips(
   { name: own, directive, smtpAlert }: VrrpInstance,
   listeners: readonly string[],
 ): Contribution {
@@ -172,14 +187,14 @@ function withoutAddresses(
       : 'There is nothing for Pacemaker to run, and nothing happens when the state of the instance changes.';
   const nothing = 'The instance has no VIP, so there is nothing for Pacemaker to run.';
   const idle = 'The instance has no VIP, so this line has no effect.';
-  // A block that Keepalived does not know has ended the instance, and its message says so.
+  // If an unknown block ended the instance early, another message already explains why the VIPs are missing.
   const isCutShort = directive.children.some(
     ({ verdict, directive: line }) => verdict?.kind === 'unknown' && line.block !== undefined,
   );
   return {
     outcomes: [
       ...assignOutcome([directive], 'not-needed', nothing),
-      ...assignOutcome(linesOfGroup(directive), 'not-needed', idle),
+      ...assignOutcome(findGroupOnlyLines(directive), 'not-needed', idle),
     ],
     diagnostics: isCutShort
       ? []
@@ -196,13 +211,13 @@ function withoutAddresses(
 
 const carriedKeywords =
   'state interface virtual_router_id virtual_ipaddress virtual_ipaddress_excluded'.split(' ');
-/** Lines that only have an effect where there is a group. */
+/** The keywords that have an effect only if the instance becomes a resource group. */
 const groupKeywords = [
   ...carriedKeywords,
   ...['priority', 'preempt', 'nopreempt', 'preempt_delay', 'dont_track_primary'],
 ];
 
-function linesOfGroup(directive: BoundDirective): BoundDirective[] {
+function findGroupOnlyLines(directive: BoundDirective): BoundDirective[] {
   const tracking = walkBound(childrenNamed(directive, 'track_script', 'track_interface'));
   return [...childrenNamed(directive, ...groupKeywords), ...[...tracking].filter(({ verdict }) => !verdict)];
 }
@@ -214,7 +229,7 @@ export const syncGroup: Rule = {
   apply(context) {
     return {
       outcomes: assignSyncGroupOutcomes(context),
-      diagnostics: [...droppedWeights(context), ...partialWeights(context)],
+      diagnostics: [...reportIgnoredWeights(context), ...reportPartialWeights(context)],
     };
   },
 };
@@ -246,7 +261,7 @@ function assignSyncGroupOutcomes({ cluster, groups }: RuleContext): RuleOutcome[
   );
 }
 
-function droppedWeights({ groups, options }: RuleContext): Diagnostic[] {
+function reportIgnoredWeights({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ source }) =>
     trackingOf(source)
       .dropped.filter(({ isSyncWeight, isCounted }) => isSyncWeight && !isCounted)
@@ -256,7 +271,7 @@ function droppedWeights({ groups, options }: RuleContext): Diagnostic[] {
           detail:
             'Keepalived ignores the weights of the members of a sync group. The VIPs stay where they are when this check fails.',
           at: from.directive.span,
-          help: tracksItself(options)
+          help: canSyncGroupsTrack(options)
             ? 'move the entry to the vrrp_sync_group'
             : 'add global_tracking to the vrrp_sync_group',
         }),
@@ -264,20 +279,23 @@ function droppedWeights({ groups, options }: RuleContext): Diagnostic[] {
   );
 }
 
-/** Up to 1.4 a sync group has no track lists. */
-function tracksItself({ keepalived = defaultRelease }: TranslateOptions): boolean {
+/** True if a vrrp_sync_group can have its own track lists, which requires Keepalived 2.0. */
+function canSyncGroupsTrack({ keepalived = defaultRelease }: TranslateOptions): boolean {
   return isAtLeast(keepalived, '2.0.0');
 }
 
-/** Keepalived moves a sync group only if all of its members would move. */
-function partialWeights({ groups, options }: RuleContext): Diagnostic[] {
+/**
+ * Warns about weights that apply to only some members of a sync group. Keepalived moves a sync group only if
+ * all members would move.
+ */
+function reportPartialWeights({ groups, options }: RuleContext): Diagnostic[] {
   return groups.flatMap(({ id, source }) =>
     [...trackingOf(source).partial].map((from) =>
       report(pacemakerFindings.partialWeight, {
         summary: `the weight of ${from.directive.words[0].value} applies to some members of ${source.name} only`,
         detail: `Keepalived moves the group only if all of its members would move. In Pacemaker, the weight applies to the whole group ${id} and may move it. ${partialExample}`,
         at: from.directive.span,
-        help: `track the object in ${tracksItself(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
+        help: `track the object in ${canSyncGroupsTrack(options) ? 'the vrrp_sync_group, or in ' : ''}every member with the same weight`,
       }),
     ),
   );

@@ -3,10 +3,11 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Marks what migrates: it is on the new node before it leaves the old one. What stands behind a member that cannot is stopped
- * with it, as are addresses that follow a database.
+ * Sets allow-migrate on the group members that can start on the new node before they stop on the old node.
+ * Members that follow a member without this ability are stopped together with it, so they cannot migrate.
+ * Neither can VIPs that follow a promoted resource.
  */
-export function withMigration(
+export function enableLiveMigration(
   resources: readonly Resource[],
   groups: readonly MovingGroup[],
 ): { readonly resources: Resource[]; readonly orders: Order[] } {
@@ -21,7 +22,8 @@ export function withMigration(
       .filter((one) => one?.kind === 'primitive');
     const behind = members.find((member) => !canMigrate(member));
     const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
-    // Clients that come before the routes get no answer.
+    // VIPs are announced only after the last route is in place, because clients that arrive earlier would get
+    // no answer.
     const last = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
     for (const member of migrating) {
       const waits = last && member.agent === migratingAgent;
@@ -30,22 +32,24 @@ export function withMigration(
     }
     const [first, second] = migrating;
     if (first && second && behind && behind.agent !== 'ocf:kp2pcm:notify')
-      orders.push(waitsForStop(first, behind));
+      orders.push(orderMigrationAfterStop(first, behind));
   }
   return { resources: resources.map((resource) => marked.get(resource) ?? resource), orders };
 }
 
 function canMigrate({ agent, attributes }: Primitive): boolean {
-  // With duplicate address detection the new node would find an IPv6 address on the old one.
+  // With duplicate address detection, the new node would find the IPv6 VIP on the old node and reject it.
   const detects = /(?:^| )[^ /]*:/.test(attributes['ip'] ?? '') && attributes['nodad'] === undefined;
   return ableToMigrate.test(agent) && !detects;
 }
 
 /**
- * In a group only the member next to a stop waits for it with its migration. The others would be on both nodes as long as
- * that takes, and for ever if it fails. A mandatory order would stop them whenever a service restarts.
+ * Creates an order that delays the migration of a group's first member until the non-migrating members have
+ * stopped. Pacemaker itself delays only the member directly before them. The other VIPs would be active on
+ * both nodes during the stop, and forever if it fails. The order is optional, because a mandatory one would
+ * stop the VIPs whenever a service restarts.
  */
-function waitsForStop(first: Primitive, behind: Primitive): Order {
+function orderMigrationAfterStop(first: Primitive, behind: Primitive): Order {
   return {
     id: `${first.id}-leaves-after-${behind.id}`,
     first: behind.id,

@@ -13,13 +13,13 @@ export const unassignableEntry: Rule = {
     const moving = new Set(groups.map(({ source }) => source));
     return cluster.groups.flatMap((group) =>
       group.instances.flatMap((instance) =>
-        instance.unassignable.map((entry) => reportEntry(entry, instance, moving.has(group))),
+        instance.unassignable.map((entry) => reportUnassignableEntry(entry, instance, moving.has(group))),
       ),
     );
   },
 };
 
-function reportEntry(
+function reportUnassignableEntry(
   { first, entries }: FailoverAddress,
   instance: FailoverInstance,
   hasGroup: boolean,

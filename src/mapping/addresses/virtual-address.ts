@@ -23,11 +23,11 @@ import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import { addDefaultParameters } from '../node-parameters.ts';
 import type { Rule } from '../rule.ts';
-import { agentOfAddress, refusedOption } from './address-agent.ts';
-import { announcementAttributes } from './announcement.ts';
+import { chooseAddressAgent, findRejectedOption } from './address-agent.ts';
+import { buildAnnouncementAttributes } from './announcement.ts';
 
-/** The sentences about options that need no parameter: nothing is lost without one. */
-function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
+/** Returns the report's sentences about VIP options that the translation handles without any loss. */
+function describeHarmlessOptions({ address, unusual, preferredLft }: VirtualAddress): string[] {
   if (address.family === 'ipv6')
     return [
       unusual.includes('-nodad')
@@ -37,25 +37,29 @@ function needlessOptions({ address, unusual, preferredLft }: VirtualAddress): st
   const flags = unusual.filter((option) => ['home', '-nodad', 'mngtmpaddr'].includes(option));
   return [
     ...flags.map((flag) => `${flag} has no effect on an IPv4 address.`),
-    // Looked up next to the running 2.2.7: `preferred_lft forever`.
+    // Keepalived 2.2.7 adds an IPv4 VIP with `preferred_lft forever`, whatever the entry sets (observed).
     ...(preferredLft === undefined
       ? []
       : [`preferred_lft ${preferredLft} has no effect: Keepalived sets it for IPv6 only.`]),
   ];
 }
 
-/** What an entry loses in the translation; nothing lost means exact. */
+/** A feature of a VIP entry that is lost in the translation, with its workaround. */
 interface AddressLoss {
   readonly reason: string;
   readonly wayOut: string;
   readonly diagnostic?: Diagnostic;
 }
 
-/** What the options of an entry lose; labelOf handles its label. */
-function lossesOf({ address: { first: address }, leaves, interfaces }: MovingAddress): AddressLoss[] {
+/** Lists the features that a VIP loses in the translation, except for its label. */
+function listAddressLosses({
+  address: { first: address },
+  leaves,
+  interfaces,
+}: MovingAddress): AddressLoss[] {
   const at = address.from.directive.span;
   const losses: AddressLoss[] = [];
-  const refused = refusedOption(address);
+  const refused = findRejectedOption(address);
   if (refused !== undefined) {
     const { text } = address.address;
     const detail = `${refusals[refused]} Keepalived logs the error and continues without the VIP. Pacemaker adds the VIP without the option.`;
@@ -75,7 +79,7 @@ function lossesOf({ address: { first: address }, leaves, interfaces }: MovingAdd
       wayOut:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
-  // It was on an interface that Keepalived had created for the instance.
+  // A VIP on an interface that Keepalived created moves to the base interface.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
   if (leaves === 'vmac')
     losses.push({
@@ -96,26 +100,27 @@ const refusals: Readonly<Record<string, string>> = {
 };
 
 /**
- * How the labels of an address are translated: for iflabel what follows the interface's name and a colon, and for each entry
- * what its line loses.
+ * Translates the label of a VIP. Returns the suffix after `interface:` for the parameter iflabel, or the loss
+ * for each entry if the label cannot be kept.
  *
- * The agent gets a label only if every entry has exactly the one that it creates: IPaddr2 of the distribution (4.16) neither
- * recognises nor adds an address that is up with another one, or without one. Without iflabel it accepts any.
+ * The label is kept only if every entry has exactly the label that the agent would create. With iflabel,
+ * IPaddr2 4.16 neither recognises nor adds a VIP that is already up with another label or none. Without
+ * iflabel it accepts any label.
  */
-function labelOf({ id, address, interfaces }: MovingAddress) {
+function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
   const held = address.entries.map(({ node, configured: { label } }) => {
     const nic = entryIn(interfaces, node) ?? names[0] ?? '';
     return { label, nic, suffix: label?.startsWith(`${nic}:`) ? label.slice(nic.length + 1) : undefined };
   });
   const [suffix, ...others] = new Set(held.map((virtualAddress) => virtualAddress.suffix));
-  if (suffix !== undefined && others.length === 0 && unfit(suffix, names) === undefined)
+  if (suffix !== undefined && others.length === 0 && findLabelProblem(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = held.map(({ label, nic, suffix: own }, place): AddressLoss | undefined => {
-    // The name of the interface is what an address has without a label.
+    // The interface name is the kernel's default label, so nothing is lost without it.
     if (label === undefined || label === nic) return undefined;
     const why =
-      unfit(own ?? label, names) ??
+      findLabelProblem(own ?? label, names) ??
       (own === undefined
         ? `IPaddr2 would change it to ${nic}:${label}`
         : 'the label must be the same on all nodes, and another line has a different one or none');
@@ -133,28 +138,40 @@ function labelOf({ id, address, interfaces }: MovingAddress) {
   return { suffix: undefined, lost };
 }
 
-/** Why IPaddr2 cannot use it on some node, whose interface may have a longer name. */
-function unfit(suffix: string, names: readonly string[]): string | undefined {
+/**
+ * Returns the reason why IPaddr2 cannot use this label suffix with one of the interface names, or undefined
+ * if it can.
+ */
+function findLabelProblem(suffix: string, names: readonly string[]): string | undefined {
   if (suffix === '') return 'IPaddr2 ignores an empty one';
-  // It puts it into its command without quotes.
+  // IPaddr2 inserts the label into a shell command without quoting it.
   if (/[\s\\*?[]/.test(suffix)) return 'IPaddr2 would split or expand it';
   const long = names.map((name) => `${name}:${suffix}`).find(({ length }) => length > 15);
   return long === undefined ? undefined : `IPaddr2 would change it to ${long}, more than 15 characters`;
 }
 
-/** An agent gets them as one value, and Linux takes none of more than 128 kB. */
-const mostInList = 1000;
+/**
+ * The maximum number of VIPs in one resource. The agent gets the list in one environment variable, which
+ * Linux limits to 128 kB.
+ */
+const maxAddressesPerResource = 1000;
 
-/** Gives the plain addresses of a group one resource for all of them: separate ones would start one after the other. */
-export function joinAddresses(group: MovingGroup, ids: ElementIds): MovingGroup {
+/**
+ * Lets the VIPs of a group that have no options share one resource, because separate resources would start
+ * one after the other.
+ */
+export function mergeAddressResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;
   const isMigrating = group.form === 'migrating';
-  const plain = group.addresses.filter((moving) => isPlain(moving) || (isMigrating && isLabelled(moving)));
-  // An interface that has the same name on all nodes stands with the address; others are a parameter of their own by node.
+  const plain = group.addresses.filter(
+    (moving) => isPlainAddress(moving) || (isMigrating && hasOnlySupportedLabel(moving)),
+  );
+  // VIPs can share a resource if each interface has the same name on all nodes. If the names differ, the VIPs
+  // must be on the same interface, which becomes a per-node parameter.
   const lists = groupedBy(plain, (moving) =>
     JSON.stringify([
-      announcementAttributes(group, moving),
-      sharedNic(moving) === undefined && moving.interfaces,
+      buildAnnouncementAttributes(group, moving),
+      findCommonInterface(moving) === undefined && moving.interfaces,
     ]),
   );
   let id = '';
@@ -163,7 +180,8 @@ export function joinAddresses(group: MovingGroup, ids: ElementIds): MovingGroup 
       .filter(({ length }) => isMigrating || length > 1 || lists.size === 1)
       .flatMap((list) =>
         list.map((moving, index) => {
-          if (index % mostInList === 0) id = ids.take(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
+          if (index % maxAddressesPerResource === 0)
+            id = ids.take(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
           return [moving, id] as const;
         }),
       ),
@@ -177,24 +195,28 @@ export function joinAddresses(group: MovingGroup, ids: ElementIds): MovingGroup 
   };
 }
 
-function sharedNic({ interfaces }: MovingAddress): string | undefined {
+function findCommonInterface({ interfaces }: MovingAddress): string | undefined {
   const [nic, ...others] = new Set(Object.values(interfaces));
   return others.length === 0 ? nic : undefined;
 }
 
-/** Whether it only has a label that the shared agent can give it. */
-function isLabelled(moving: MovingAddress): boolean {
-  return labelOf(moving).suffix !== undefined && sharedNic(moving) !== undefined && !hasOptions(moving);
+/** True if the VIP's only option is a label that a shared resource can set. */
+function hasOnlySupportedLabel(moving: MovingAddress): boolean {
+  return (
+    translateLabel(moving).suffix !== undefined &&
+    findCommonInterface(moving) !== undefined &&
+    !hasOptions(moving)
+  );
 }
 
-/** Whether all nodes have it with its prefix length and nothing else. */
-export function isPlain(moving: MovingAddress): boolean {
+/** True if no node gives the VIP a label or any option besides its prefix length. */
+export function isPlainAddress(moving: MovingAddress): boolean {
   return (
     !hasOptions(moving) && moving.address.entries.every(({ configured }) => configured.label === undefined)
   );
 }
 
-/** Whether anything but a label keeps it out of a shared resource. */
+/** True if the VIP needs its own resource for any reason other than a label. */
 function hasOptions({ address: { first, entries }, leaves, byInterface }: MovingAddress): boolean {
   if (leaves || byInterface) return true;
   return entries.some(
@@ -206,40 +228,44 @@ function hasOptions({ address: { first, entries }, leaves, byInterface }: Moving
   );
 }
 
-/** The resource of an address, or of a list that begins with it. */
-function resourceOf(
+/** Creates the resource for a single VIP, or for a list of VIPs that starts with this one. */
+function createAddressResource(
   group: MovingGroup,
   moving: MovingAddress,
   { agent, attributes, origin }: Pick<Primitive, 'agent' | 'attributes' | 'origin'>,
 ): Primitive {
-  const announced = announcementAttributes(group, moving);
+  const announced = buildAnnouncementAttributes(group, moving);
   const nics = Object.entries(moving.interfaces).map(([node, nic]) => ({ node, attributes: { nic } }));
   const resource = createPrimitive({
     id: moving.id,
     agent,
     attributes: { ...attributes, ...announced },
-    // A process hears of what happens to a migrating address, so that its monitor only repeats its announcement.
+    // In the fast profile, a watcher process detects a lost VIP immediately. The monitor can therefore run
+    // less often, unless it has to repeat announcements.
     operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
-    // Names that differ from node to node become parameters with a rule.
-    ...(sharedNic(moving) === undefined && { attributesOnNodes: nics }),
+    // If the interface name differs between nodes, nic is set per node with a rule.
+    ...(findCommonInterface(moving) === undefined && { attributesOnNodes: nics }),
     origin,
   });
   return addDefaultParameters(resource);
 }
 
-/** The resource of the plain addresses. */
-function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingAddress[]]): Contribution {
+/** Creates the resource that several VIPs share, and the outcomes of their lines. */
+function translateAddressList(
+  group: MovingGroup,
+  list: readonly [MovingAddress, ...MovingAddress[]],
+): Contribution {
   const [{ id }] = list;
-  const nics = new Set(list.map(sharedNic));
+  const nics = new Set(list.map(findCommonInterface));
   const [nic] = nics;
   const from = list.flatMap(({ address }) => address.entries.map(({ configured }) => configured.from));
   const addresses = list.map((moving) => {
     const { address, prefixLength } = moving.address.first;
-    // As ip shows it.
+    // The address is written in the form that `ip` prints.
     const text = `${formatIpAddress(address.family, address.value)}/${prefixLength}`;
-    const { suffix } = labelOf(moving);
+    const { suffix } = translateLabel(moving);
     const label = suffix === undefined ? '' : `:${suffix}`;
-    return nics.size > 1 || label !== '' ? `${text}%${sharedNic(moving)}${label}` : text;
+    return nics.size > 1 || label !== '' ? `${text}%${findCommonInterface(moving)}${label}` : text;
   });
   const isMigrating = group.form === 'migrating';
   const fidelity = isMigrating ? 'exact' : 'equivalent';
@@ -247,7 +273,7 @@ function buildList(group: MovingGroup, list: readonly [MovingAddress, ...MovingA
   const reason = isMigrating
     ? `The resource ${id} holds this VIP. During a planned move, the new node adds the VIP before the old node removes it.`
     : `The resource ${id} adds all its VIPs at once. Separate resources would start one after the other.`;
-  const resource = resourceOf(group, list[0], {
+  const resource = createAddressResource(group, list[0], {
     agent: isMigrating ? migratingAgent : listAgent,
     attributes: {
       [isMigrating ? 'ip' : 'addresses']: addresses.join(' '),
@@ -268,22 +294,22 @@ export const virtualAddress: Rule = {
   apply: ({ groups, emptied }) => [
     ...groups.flatMap((group) =>
       [...groupedBy(group.addresses, ({ id }) => id).values()].map((own) =>
-        own[0].isListed ? buildList(group, own) : buildAddress(group, own[0]),
+        own[0].isListed ? translateAddressList(group, own) : translateAddress(group, own[0]),
       ),
     ),
-    ...[...groups, ...emptied].flatMap(addressesHeldTwice),
+    ...[...groups, ...emptied].flatMap(reportDuplicateAddresses),
     { outcomes: groups.flatMap(assignAddressBlockOutcomes) },
   ],
 };
 
-function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
+function translateAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const { first, entries } = moving.address;
-  const nic = sharedNic(moving);
-  const label = labelOf(moving);
-  const { agent, attributes, reason: whyAgent } = agentOfAddress(first, moving.byInterface, group);
-  const losses = lossesOf(moving);
+  const nic = findCommonInterface(moving);
+  const label = translateLabel(moving);
+  const { agent, attributes, reason: whyAgent } = chooseAddressAgent(first, moving.byInterface, group);
+  const losses = listAddressLosses(moving);
   const from = entries.map(({ configured }) => configured.from);
-  const fidelityWith = (all: readonly AddressLoss[]) =>
+  const chooseFidelity = (all: readonly AddressLoss[]) =>
     all.length > 0 ? 'approximate' : whyAgent === undefined ? 'exact' : 'equivalent';
   const labelsLost = label.lost.flatMap((loss) => loss ?? []);
   const nics = Object.entries(moving.interfaces).map(([node, own]) => `${own} (${node})`);
@@ -291,23 +317,27 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   const reasons = [
     `Becomes the resource ${moving.id}: ${what}.`,
     ...(whyAgent === undefined ? [] : [whyAgent]),
-    ...needlessOptions(first),
+    ...describeHarmlessOptions(first),
   ];
-  const resource = resourceOf(group, moving, {
+  const resource = createAddressResource(group, moving, {
     agent,
-    attributes: { ...attributesOf(first, nic, label.suffix), ...attributes },
-    origin: createOrigin(name, fidelityWith([...losses, ...labelsLost]), `VIP ${what}`, from),
+    attributes: { ...buildAddressAttributes(first, nic, label.suffix), ...attributes },
+    origin: createOrigin(name, chooseFidelity([...losses, ...labelsLost]), `VIP ${what}`, from),
   });
   return {
     resources: [resource],
     outcomes: entries.flatMap(({ node, configured }, place) => {
       const isAgain = entries.slice(0, place).some((entry) => entry.node === node);
-      const differs = differencesFrom(first, configured, isAgain ? 'An earlier line' : 'The first node');
+      const differs = compareWithFirstEntry(
+        first,
+        configured,
+        isAgain ? 'An earlier line' : 'The first node',
+      );
       const own = [...losses, ...[label.lost[place], differs].flatMap((loss) => loss ?? [])];
       const waysOut = new Set(own.map((loss) => loss.wayOut));
       return assignOutcome(
         [configured.from],
-        fidelityWith(own),
+        chooseFidelity(own),
         (own.length > 0 ? own.map((loss) => loss.reason) : reasons).join(' '),
         [...waysOut].join(' '),
       );
@@ -316,8 +346,11 @@ function buildAddress(group: MovingGroup, moving: MovingAddress): Contribution {
   };
 }
 
-/** Where another node's entry differs from the one that is translated. */
-function differencesFrom(
+/**
+ * Compares a VIP entry with the first entry for the same VIP, which is the one that is translated. Returns
+ * the loss if they differ.
+ */
+function compareWithFirstEntry(
   first: VirtualAddress,
   other: VirtualAddress,
   whose: 'An earlier line' | 'The first node',
@@ -340,17 +373,18 @@ function differencesFrom(
 }
 
 /**
- * The prefix is always given: without one IPaddr2 takes the mask of a matching route, where Keepalived means /32 or /128,
- * and could not take over the active address. So is the interface: here if it has the same name on all nodes.
+ * Returns the basic parameters of a VIP resource. The prefix length is always set. Without it, IPaddr2 would
+ * take the netmask of a matching route where Keepalived uses /32 or /128, and could not take over the active
+ * VIP. `nic` is undefined if the interface name differs between nodes.
  */
-function attributesOf(
+function buildAddressAttributes(
   address: VirtualAddress,
   nic: string | undefined,
   label: string | undefined,
 ): Record<string, string> {
   const lifetime = preferredLifetime(address);
   return {
-    // As ip shows it.
+    // The address is written in the form that `ip` prints.
     ip: formatIpAddress(address.address.family, address.address.value),
     cidr_netmask: String(address.prefixLength),
     ...(nic !== undefined && { nic }),
@@ -361,9 +395,9 @@ function attributesOf(
   };
 }
 
-/** The agent and its parameters, for a command that is typed. */
-function agentInWords(address: VirtualAddress, nic: string, group: MovingGroup): string {
-  const { agent, attributes } = agentOfAddress(address, true, group);
+/** Formats the agent and its parameters for a `pcs resource create` command that the administrator types. */
+function formatAgentArguments(address: VirtualAddress, nic: string, group: MovingGroup): string {
+  const { agent, attributes } = chooseAddressAgent(address, true, group);
   const { text } = address.address;
   const all = { ip: text, cidr_netmask: String(address.prefixLength), nic, ...attributes };
   return [agent, ...Object.entries(all).map(([name, value]) => `${name}=${value}`)].join(' ');
@@ -373,10 +407,11 @@ const inOneInstance =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * One that Keepalived has on an interface that it created is found by its value only, so that a second one must be created
- * after the migration.
+ * Reports the VIPs of a group that an earlier instance also has. A duplicate on the same interface needs no
+ * resource. For a duplicate on another interface, the administrator must create the resource after the
+ * migration, because the scripts cannot tell the two apart.
  */
-function addressesHeldTwice(group: MovingGroup): Contribution[] {
+function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {
     const from = address.entries.map(({ configured }) => configured.from);
     const { text } = address.first.address;
@@ -405,16 +440,17 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
       };
     }
     const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-    // A group without other resources does not exist yet, and needs its scores.
+    // A group without other VIPs is not in the plan, so the administrator must also create its location
+    // scores.
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;
-    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${agentInWords(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then, no node holds the VIP on ${otherInterface}.`;
+    const instruction = `Create the resource after the migration: \`pcs resource create ${id} ${formatAgentArguments(address.first, otherInterface, group)}\`, then \`pcs resource group add ${group.id} ${id}\`${placed}. Until then, no node holds the VIP on ${otherInterface}.`;
     const because = `The group ${holder} also has this VIP, and the scripts cannot distinguish the two. Either they share an interface on some nodes, or one of them was on an interface that Keepalived created.`;
     const what = `${text} on ${otherInterface}`;
     return {
       outcomes: assignOutcome(from, 'manual', because, instruction),
-      files: listFilesForAgent(agentOfAddress(address.first, true, group).agent),
+      files: listFilesForAgent(chooseAddressAgent(address.first, true, group).agent),
       diagnostics: [
         reportManualStep(
           what,
@@ -430,7 +466,7 @@ function addressesHeldTwice(group: MovingGroup): Contribution[] {
   });
 }
 
-/** The blocks around the entries, and the interface that the entries without dev use. */
+/** Assigns outcomes to the virtual_ipaddress blocks and to the `interface` line of each instance. */
 function assignAddressBlockOutcomes({ id, source }: MovingGroup): RuleOutcome[] {
   const blocks = ['virtual_ipaddress', 'virtual_ipaddress_excluded'];
   return configuredIn(source).flatMap((configured) => [

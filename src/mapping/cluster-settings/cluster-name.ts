@@ -1,7 +1,10 @@
 import { isClusterName, nameAfterNodes } from '../../plan/cluster-name.ts';
 import type { TranslateOptions } from '../../translation.ts';
 
-/** The name of the cluster, and the reason for it. A cluster that may exist already is never renamed by default. */
+/**
+ * Chooses the cluster name and returns the reason for it. The name from an earlier plan is kept unless the
+ * user sets one, because that cluster may already exist.
+ */
 export function chooseClusterName(
   nodes: readonly { readonly name: string }[],
   { clusterName, companion, earlierPlan }: TranslateOptions,
@@ -11,7 +14,7 @@ export function chooseClusterName(
   if (configured) return { name: configured.value, why: `as set in ${companion.file}` };
   const name = nameAfterNodes(nodes);
   const earlier = earlierPlan?.cluster.name;
-  // Anybody may have edited plan.json.
+  // The earlier name is validated, because somebody may have edited plan.json.
   if (earlier !== undefined && earlier !== name && isClusterName(earlier))
     return { name: earlier, why: 'kept from the earlier plan; --cluster-name changes it' };
   return { name, why: 'named after its nodes; --cluster-name changes it' };

@@ -18,7 +18,7 @@ export const corosyncLinkPerInterface: Rule = {
       ({ node }) => node,
     );
     const gap = [...byNode.values()]
-      .map((members) => findGap(members, links))
+      .map((members) => findUnlinkedInterfaces(members, links))
       .find((found) => found !== undefined);
     if (!gap) return {};
     const { node, used, unlinked, lines } = gap;
@@ -51,10 +51,13 @@ export const corosyncLinkPerInterface: Rule = {
   },
 };
 
-/** The addresses of all nodes on one link. Host names are left out. */
+/** The IP addresses of all nodes on one Corosync link. Host names are left out. */
 type Link = readonly IpAddress[];
 
-/** The links that the files and kp2pcm.yaml give. Without any, Corosync has one link to the names of the nodes. */
+/**
+ * Lists the Corosync links that follow from keepalived.conf and kp2pcm.yaml. If there are none, Corosync uses
+ * one link and resolves the node names.
+ */
 function listLinks({ cluster, options }: RuleContext): Link[] {
   const configured = new Map(options.companion?.nodes.map(({ name, addresses }) => [name.value, addresses]));
   const byNode = cluster.nodes.map(
@@ -66,15 +69,19 @@ function listLinks({ cluster, options }: RuleContext): Link[] {
   );
 }
 
-/** The VRRP interfaces of a node that have no link. Undefined if VRRP uses one interface, or if the links are enough. */
-function findGap(members: readonly [Member, ...Member[]], links: readonly Link[]) {
+/**
+ * Finds the VRRP interfaces of a node that have no Corosync link. Returns undefined if VRRP uses only one
+ * interface, or if there are enough links.
+ */
+function findUnlinkedInterfaces(members: readonly [Member, ...Member[]], links: readonly Link[]) {
   const instances = members
     .map(({ configured }) => configured)
     .filter((instance) => instance.interface.value);
   const byInterface = [...groupedBy(instances, (instance) => instance.interface.value ?? '')];
   if (byInterface.length < 2) return undefined;
   const unlinked = byInterface.filter(([, own]) => !links.some((link) => isOnNetwork(link, own)));
-  // The files do not show which interface these links use. Each one is assumed to be on another of the remaining interfaces.
+  // For some links, the configuration does not show which interface they use. Each of them is assumed to
+  // cover a different one of the remaining interfaces.
   const unplaced = links.length === 0 ? 1 : links.filter((link) => !isOnNetwork(link, instances)).length;
   if (unlinked.length <= unplaced) return undefined;
   return {
@@ -85,7 +92,10 @@ function findGap(members: readonly [Member, ...Member[]], links: readonly Link[]
   };
 }
 
-/** Whether a link has an address that these instances use for adverts, or one in the subnet of a VIP on their interface. */
+/**
+ * True if a Corosync link is on the network of these instances. That is the case if it uses one of their
+ * advert addresses, or an address in the subnet of a VIP on their interface.
+ */
 function isOnNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
   const keys = new Set(link.map(addressKey));
   return instances.some(({ interface: own, sourceAddress, unicastPeers, addresses }) => {

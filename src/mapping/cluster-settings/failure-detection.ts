@@ -5,7 +5,7 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
-import { isPlain } from '../addresses/virtual-address.ts';
+import { isPlainAddress } from '../addresses/virtual-address.ts';
 import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -13,7 +13,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { estimateDowntime, nodeFailureMs } from './downtime.ts';
+import { estimateDowntime, estimateNodeFailureMs } from './downtime.ts';
 import { warnOfStandardProfile } from './profile-warnings.ts';
 
 const name = 'failure-detection';
@@ -23,10 +23,10 @@ export const failureDetection: Rule = {
   sentence:
     'advert_int and down_timer_adverts become Corosync’s token timeout, chosen so that failover is not slower than with Keepalived',
   apply(context) {
-    const failoverMs = Math.min(...context.groups.map(keepalivedFailoverMs));
-    const told = context.options.companion?.cluster.tokenMs;
+    const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
+    const configuredToken = context.options.companion?.cluster.tokenMs;
     const { tokenMs, reason } = chooseToken(context, failoverMs);
-    const afterMs = nodeFailureMs(tokenMs, context.groups);
+    const afterMs = estimateNodeFailureMs(tokenMs, context.groups);
     const lines = context.groups
       .flatMap(({ source }) => configuredIn(source))
       .map(({ advertIntervalMs, directive }) => advertIntervalMs.from ?? directive);
@@ -41,7 +41,7 @@ export const failureDetection: Rule = {
         tokenMs,
         failoverMs: afterMs,
         downtime: {
-          keepalived: keepalivedDowntime(context.groups),
+          keepalived: computeKeepalivedDowntime(context.groups),
           standard: estimateDowntime(context, 'standard', tokenMs),
           fast: estimateDowntime(context, 'fast', tokenMs),
         },
@@ -50,25 +50,28 @@ export const failureDetection: Rule = {
       properties: isFast ? [transitionDelay] : [],
       outcomes: assignTimerOutcomes(context, fidelity, tokenMs),
       diagnostics: [
-        ...(slower && !reason ? [slowerThanBefore(failoverMs, afterMs, lines[0])] : []),
-        ...(told && told.value < shortestTokenMs
+        ...(slower && !reason ? [warnOfSlowerFailover(failoverMs, afterMs, lines[0])] : []),
+        ...(configuredToken && configuredToken.value < shortestTokenMs
           ? [
               report(pacemakerFindings.tokenWithoutRoom, {
-                summary: `with a token of ${told.value} ms, nodes that only pause are considered failed`,
-                at: told.at,
+                summary: `with a token of ${configuredToken.value} ms, nodes that only pause are considered failed`,
+                at: configuredToken.at,
                 help: `use ${shortestTokenMs} ms or more`,
               }),
             ]
           : []),
         ...(isFast
-          ? context.groups.flatMap((group) => lateAddresses(group, tokenMs))
-          : warnOfStandardProfile(context, tokenMs, (group) => keepalivedDowntime([group]))),
+          ? context.groups.flatMap((group) => warnOfLateAddresses(group, tokenMs))
+          : warnOfStandardProfile(context, tokenMs, (group) => computeKeepalivedDowntime([group]))),
       ],
     };
   },
 };
 
-/** Only the fast profile sets it, because pcs takes milliseconds only with --force. */
+/**
+ * The cluster property transition-delay. Only the fast profile sets it, because pcs accepts a value in
+ * milliseconds only with --force.
+ */
 const transitionDelay: Property = {
   name: 'transition-delay',
   value: '100ms',
@@ -80,12 +83,19 @@ const transitionDelay: Property = {
   ),
 };
 
-/** Corosync's default. With fencing, a shorter token gets a node switched off that has only paused. */
+/**
+ * Corosync's default token timeout. With fencing, a shorter timeout would get a node fenced that has only
+ * paused briefly.
+ */
 const fencedTokenMs = 3000;
 
+/** Marks a token from kp2pcm.yaml. Stored plans are recognised by this text, so it must not change. */
 const configuredReason = 'as set in ';
 
-/** Corosync's token. It has a reason if something other than Keepalived's timers has decided. */
+/**
+ * Chooses Corosync's token timeout. The result includes a reason unless the timeout is derived from
+ * Keepalived's timers.
+ */
 function chooseToken(
   context: RuleContext,
   failoverMs: number,
@@ -93,7 +103,7 @@ function chooseToken(
   const { companion } = context.options;
   const configured = companion?.cluster.tokenMs;
   if (configured) return { tokenMs: configured.value, reason: `${configuredReason}${companion.file}` };
-  const derivedMs = tokenFor(context.groups);
+  const derivedMs = deriveTokenMs(context.groups);
   const usual =
     isFencingEnabled(context) && derivedMs < fencedTokenMs
       ? {
@@ -101,17 +111,21 @@ function chooseToken(
           reason: 'Corosync’s default, so that a node that pauses briefly is not fenced',
         }
       : { tokenMs: derivedMs };
-  const keptMs = earlierToken(context, failoverMs) ?? usual.tokenMs;
+  const keptMs = findReusableToken(context, failoverMs) ?? usual.tokenMs;
   return keptMs === usual.tokenMs ? usual : { tokenMs: keptMs, reason: 'kept from the earlier plan' };
 }
 
-/** The token of the earlier plan, unless the user has changed what it depends on: fencing, advert_int or kp2pcm.yaml. */
-function earlierToken(context: RuleContext, failoverMs: number): number | undefined {
+/**
+ * Returns the token timeout of the earlier plan, unless the user has since changed fencing, advert_int or the
+ * token in kp2pcm.yaml.
+ */
+function findReusableToken(context: RuleContext, failoverMs: number): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // Other priorities change only the skew time: less than a second, and less than a third of the rest.
+  // A small difference is tolerated, because a changed priority alters the failover time by less than a
+  // second (VRRP's skew time).
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReason);
@@ -146,25 +160,29 @@ function assignTimerOutcomes(
   ];
 }
 
-/** A shorter delay between the first and the last address is not reported. */
+/** kp2pcm warns only if the last VIP of a group comes up more than this long after the first. */
 const unnoticedMs = 2000;
 
-function lateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
-  const lastMs = nodeFailureMs(tokenMs, [group]);
+function warnOfLateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
+  const lastMs = estimateNodeFailureMs(tokenMs, [group]);
   const first = group.addresses[0];
-  const firstMs = first ? nodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
+  const firstMs = first ? estimateNodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= unnoticedMs) return [];
   return report(pacemakerFindings.lateAddresses, {
     summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
-    detail: `With Keepalived, all of them were up after ${secondsInWords(keepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
+    detail: `With Keepalived, all of them were up after ${secondsInWords(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
     at: first?.address.first.from.directive.span,
-    help: group.addresses.every(isPlain)
+    help: group.addresses.every(isPlainAddress)
       ? 'use --addresses migrating, so that the VIPs share one resource and start together'
       : `list the most important VIPs first, or move some to another vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, because different groups start in parallel`,
   });
 }
 
-function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirective | undefined): Diagnostic {
+function warnOfSlowerFailover(
+  beforeMs: number,
+  afterMs: number,
+  line: BoundDirective | undefined,
+): Diagnostic {
   return report(pacemakerFindings.fasterThanCorosync, {
     summary: `failover after a node failure takes about ${secondsInWords(afterMs)} instead of ${secondsInWords(beforeMs)}`,
     detail: `Corosync's token is at least ${shortestTokenMs} ms. With a shorter token, a node that pauses briefly is considered failed.`,
@@ -173,11 +191,17 @@ function slowerThanBefore(beforeMs: number, afterMs: number, line: BoundDirectiv
   });
 }
 
-/** libknet looks every 200 ms: with a shorter token, nodes that only pause for a moment are considered failed. */
+/**
+ * The minimum token timeout. libknet checks its links every 200 ms, so with a shorter timeout a node that
+ * pauses briefly is considered failed.
+ */
 const shortestTokenMs = 400;
 
-/** Keepalived's time from an unexpected failure of the master to the takeover by this node. */
-function masterDownMs(backup: VrrpInstance): number {
+/**
+ * Returns the time that this BACKUP node needs to take over in Keepalived after the MASTER has failed
+ * unexpectedly.
+ */
+function computeMasterDownMs(backup: VrrpInstance): number {
   return Math.round(masterDownOf(timersOf(backup), backup.priority.value));
 }
 
@@ -189,21 +213,27 @@ function timersOf({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance)
   };
 }
 
-/** A master that stops says so in its last advert. Its backup then waits only for the skew time. */
-function keepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
-  const skewOf = (backup: VrrpInstance) => Math.round(skewMs(timersOf(backup), backup.priority.value));
+/**
+ * Computes the downtime with Keepalived. In a planned move, the MASTER announces its stop in a last advert,
+ * so the BACKUP waits only for the skew time.
+ */
+function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
+  const computeSkewMs = (backup: VrrpInstance) => Math.round(skewMs(timersOf(backup), backup.priority.value));
   return {
-    plannedMoveMs: Math.max(...groups.map((group) => fastestBackup(group, skewOf))),
-    nodeFailureMs: Math.max(...groups.map(keepalivedFailoverMs)),
+    plannedMoveMs: Math.max(...groups.map((group) => findShortestTakeoverMs(group, computeSkewMs))),
+    nodeFailureMs: Math.max(...groups.map(computeKeepalivedFailoverMs)),
   };
 }
 
-/** The longest that Keepalived's own takeover of a group takes: that of its fastest backup. */
-export function keepalivedFailoverMs(group: MovingGroup): number {
-  return fastestBackup(group, masterDownMs);
+/**
+ * Returns the longest time that a failover of this group takes in Keepalived. The fastest BACKUP node
+ * determines it.
+ */
+export function computeKeepalivedFailoverMs(group: MovingGroup): number {
+  return findShortestTakeoverMs(group, computeMasterDownMs);
 }
 
-function fastestBackup(group: MovingGroup, takeoverMs: (backup: VrrpInstance) => number): number {
+function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpInstance) => number): number {
   const times = group.source.instances.flatMap(({ members }) => {
     const highest = Math.max(...members.map(({ configured }) => configured.priority.value));
     const backups = members.filter(({ configured }) => configured.priority.value < highest);
@@ -213,20 +243,24 @@ function fastestBackup(group: MovingGroup, takeoverMs: (backup: VrrpInstance) =>
 }
 
 /**
- * The longest token with which failover is not slower than Keepalived's usually is. Longer where a pause of two and a half
- * adverts needs that, but never slower than Keepalived's longest.
+ * Derives the token timeout from Keepalived's timers, so that a failover takes about as long as it does on
+ * average in Keepalived. The timeout is raised if necessary to tolerate a pause of 2.5 advert intervals, but
+ * never so far that failover is slower than Keepalived's worst case.
  */
-function tokenFor(groups: readonly MovingGroup[]): number {
-  const least = (timeMs: (backup: VrrpInstance) => number) =>
-    Math.min(...groups.map((group) => fastestBackup(group, timeMs)));
-  const stepsFor = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
-  const advertMs = least(({ advertIntervalMs }) => advertIntervalMs.value);
+function deriveTokenMs(groups: readonly MovingGroup[]): number {
+  const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
+    Math.min(...groups.map((group) => findShortestTakeoverMs(group, timeMs)));
+  const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
+  const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
   const calm = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
-  // On average the master fails between two adverts, and the backups count from the last one.
+  // On average, the MASTER fails halfway between two adverts, and the BACKUP nodes count from the last
+  // advert.
   const usual = Math.round(
-    stepsFor(least((backup) => masterDownMs(backup) - backup.advertIntervalMs.value / 2)),
+    countTokenSteps(
+      findShortestMs((backup) => computeMasterDownMs(backup) - backup.advertIntervalMs.value / 2),
+    ),
   );
-  const longest = Math.floor(stepsFor(least(masterDownMs)));
+  const longest = Math.floor(countTokenSteps(findShortestMs(computeMasterDownMs)));
   return Math.max(shortestTokenMs, tokenStepMs * Math.max(usual, Math.min(calm, longest)));
 }
 

@@ -11,7 +11,7 @@ import { holdsData } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
-import { overruled } from './transport.ts';
+import { reportOverriddenSetting } from './transport.ts';
 
 const rule = 'fencing';
 
@@ -21,19 +21,19 @@ export const fencing: Rule = {
     'the fencing devices in kp2pcm.yaml become stonith resources; without a device, fencing is switched off and kp2pcm warns about it',
   apply(context) {
     const { fencing: wish, companion } = context.options;
-    const told = companion?.fencing;
-    if (told?.kind !== 'devices') return withoutFencing(context, told?.at);
+    const configured = companion?.fencing;
+    if (configured?.kind !== 'devices') return disableFencing(context, configured?.at);
     if (wish !== 'none') {
       const why = 'a device from kp2pcm.yaml fences an unresponsive node before its VIPs move';
-      return { ...switched('devices', why, told.at), ...buildDevices(context, told) };
+      return { ...setFencingMode('devices', why, configured.at), ...buildDevices(context, configured) };
     }
     const summary = '--fencing none overrides the fencing devices in kp2pcm.yaml';
-    const overruled = report(companionFindings.overruled, { summary, at: told.at });
-    return { ...withoutFencing(context, told.at), diagnostics: [overruled] };
+    const overruled = report(companionFindings.overruled, { summary, at: configured.at });
+    return { ...disableFencing(context, configured.at), diagnostics: [overruled] };
   },
 };
 
-function switched(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
+function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefined): Contribution {
   const origin = createOrigin(rule, 'equivalent', why, [at]);
   return {
     cluster: { fencing: to, origins: { fencing: origin } },
@@ -41,9 +41,9 @@ function switched(to: 'none' | 'devices', why: string, at: Span | undefined): Co
   };
 }
 
-function withoutFencing({ options }: RuleContext, said: Span | undefined): Contribution {
+function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
   const why = 'no fencing device is configured; with fencing on and no device, Pacemaker starts nothing';
-  const byName = said !== undefined || options.fencing === 'none';
+  const isExplicit = settingAt !== undefined || options.fencing === 'none';
   const unsafe = (options.companion?.services ?? []).filter(holdsData);
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
@@ -51,11 +51,12 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
       'Keepalived had no fencing either. An isolated node may still hold the VIPs after another node has taken them over (split brain).',
     help: 'add fencing devices to kp2pcm.yaml, especially if the service behind the VIPs has data on shared disks',
   });
-  const off = switched('none', why, said);
+  const off = setFencingMode('none', why, settingAt);
   const soon = 'a starting node waits three seconds for the other nodes, about as long as Keepalived did';
   return {
     ...off,
-    // With fencing, one that is only slower might be fenced.
+    // dc-deadtime is shortened only without fencing. With fencing, a node that merely boots more slowly might
+    // be fenced.
     properties: [
       ...(off.properties ?? []),
       { name: 'dc-deadtime', value: '3s', origin: createOrigin(rule, 'equivalent', soon, []) },
@@ -69,12 +70,12 @@ function withoutFencing({ options }: RuleContext, said: Span | undefined): Contr
         from: [],
       },
     ],
-    // Who says it by name has decided.
-    diagnostics: byName ? [] : [warning, ...unsafe.map(dataWithoutFencing)],
+    // A user who has explicitly turned fencing off gets no warning about it.
+    diagnostics: isExplicit ? [] : [warning, ...unsafe.map(reportDataWithoutFencing)],
   };
 }
 
-function dataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
+function reportDataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
   return report(pacemakerFindings.dataWithoutFencing, {
     summary: `${value} holds data, and the cluster has no fencing`,
     detail:
@@ -84,14 +85,17 @@ function dataWithoutFencing({ name: { value, at } }: Service): Diagnostic {
   });
 }
 
-/** Long enough for the other node to be fenced first; the longer, the later the addresses move. */
+/**
+ * The default fencing delay. It is long enough for the other node to be fenced first, and it adds to the
+ * failover time.
+ */
 const usualDelay = '5s';
 
 function buildDevices(
   context: RuleContext,
   { devices, levels, at }: Extract<CompanionFencing, { kind: 'devices' }>,
 ): Contribution {
-  const built = devices.map((device) => buildDevice(device, delayOf(device, devices, context)));
+  const built = devices.map((device) => buildDevice(device, chooseFencingDelay(device, devices, context)));
   const covered = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
   const uncovered = context.cluster.nodes.filter(({ name }) => !covered.has(name));
   return {
@@ -106,9 +110,9 @@ function buildDevices(
         origin: createOrigin(rule, 'equivalent', `level ${index + 1} for ${node.value}`, [node.at]),
       })),
     ),
-    manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [setUpSbd(device)] : [])),
+    manualSteps: devices.flatMap((device) => (device.kind === 'sbd' ? [createSbdSetupStep(device)] : [])),
     diagnostics: [
-      ...devices.flatMap(lacking),
+      ...devices.flatMap(reportMissingParameters),
       ...uncovered.map(({ name }) =>
         report(pacemakerFindings.nodeWithoutDevice, {
           summary: `kp2pcm.yaml has no fencing device for ${name}`,
@@ -122,10 +126,11 @@ function buildDevices(
 }
 
 /**
- * Two nodes that lose contact would fence each other at once. The device for the node that is to stay up waits; a device
- * that fences both waits for a random time. Nothing is added where kp2pcm.yaml has a delay.
+ * Chooses a fencing delay, so that two nodes that lose contact do not fence each other at the same moment.
+ * The device that fences the preferred node waits for a fixed time. A device that fences both nodes waits for
+ * a random time. No delay is added if kp2pcm.yaml sets one.
  */
-function delayOf(
+function chooseFencingDelay(
   { nodes }: FenceDevice,
   devices: readonly FenceDevice[],
   { cluster, groups: [first] }: RuleContext,
@@ -138,7 +143,7 @@ function delayOf(
 
 function buildDevice(
   { name, kind, agent, nodes, parameters, delay, monitor = '60s' }: FenceDevice,
-  added: ReturnType<typeof delayOf>,
+  added: ReturnType<typeof chooseFencingDelay>,
 ): { readonly resource: Primitive; readonly secrets: readonly PlanSecret[] } {
   const { attributes, secrets } = attributesOf(name.value, parameters);
   const presets = kind === undefined ? {} : fenceKinds[kind].presets;
@@ -151,7 +156,7 @@ function buildDevice(
     resource: createPrimitive({
       id: name.value,
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
-      attributes: { ...presets, ...attributes, ...hostsOf(nodes), ...waits },
+      attributes: { ...presets, ...attributes, ...buildHostAttributes(nodes), ...waits },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
       origin: createOrigin(rule, 'equivalent', `fences ${whom}${reason}`, [name.at]),
     }),
@@ -159,14 +164,17 @@ function buildDevice(
   };
 }
 
-/** Pacemaker's own forms: `lb1 lb2`, or `lb1:3;lb2:4` where the device has other names for the nodes. */
-function hostsOf(nodes: readonly FencedNode[]): Record<string, string> {
+/**
+ * Returns the parameter that tells Pacemaker which nodes a device fences. It is pcmk_host_map if the device
+ * has its own names for the nodes, and pcmk_host_list otherwise.
+ */
+function buildHostAttributes(nodes: readonly FencedNode[]): Record<string, string> {
   if (nodes.every(({ plug }) => plug === undefined))
     return { pcmk_host_list: nodes.map(({ node }) => node.value).join(' ') };
   return { pcmk_host_map: nodes.map(({ node, plug }) => `${node.value}:${plug ?? node.value}`).join(';') };
 }
 
-function lacking({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
+function reportMissingParameters({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
   if (kind === undefined) return [];
   const given = new Set(parameters.map((parameter) => parameter.name));
   const missing = fenceKinds[kind].needs.filter((needed) => !given.has(needed));
@@ -179,7 +187,7 @@ function lacking({ name, kind, parameters }: FenceDevice): Diagnostic | [] {
   });
 }
 
-function setUpSbd({ name, parameters }: FenceDevice): ManualStep {
+function createSbdSetupStep({ name, parameters }: FenceDevice): ManualStep {
   const devices = parameters.find((parameter) => parameter.name === 'devices')?.value;
   const disks = typeof devices === 'string' ? devices : 'DISK';
   return {
@@ -197,23 +205,23 @@ export const quorum: Rule = {
   sentence:
     'the quorum policy depends on the number of nodes and on fencing: two nodes without fencing behave as with Keepalived, and larger clusters need a majority',
   apply(context) {
-    const { policy, why, fidelity } = policyFor(context);
-    const told = context.options.companion?.cluster.quorum;
+    const { policy, why, fidelity } = chooseQuorumPolicy(context);
+    const configured = context.options.companion?.cluster.quorum;
     const chosen = context.options.quorum;
-    const at = chosen === undefined ? told?.at : undefined;
+    const at = chosen === undefined ? configured?.at : undefined;
     const origin = createOrigin(name, fidelity, why, [at]);
     return {
       cluster: { quorumPolicy: policy, origins: { quorum: origin } },
       properties: [{ name: 'no-quorum-policy', value: policy, origin }],
       diagnostics: [
-        ...overruled('--quorum', chosen, told),
-        ...(policy === 'ignore' && isFencingEnabled(context) ? [ignoredWithFencing(at)] : []),
+        ...reportOverriddenSetting('--quorum', chosen, configured),
+        ...(policy === 'ignore' && isFencingEnabled(context) ? [reportIgnoredQuorumWithFencing(at)] : []),
       ],
     };
   },
 };
 
-function ignoredWithFencing(at: Span | undefined): Diagnostic {
+function reportIgnoredQuorumWithFencing(at: Span | undefined): Diagnostic {
   return report(pacemakerFindings.ignoredWithFencing, {
     summary: 'no-quorum-policy=ignore, and fencing is on',
     detail: 'When the nodes lose contact, the partitions fence each other.',
@@ -224,13 +232,13 @@ function ignoredWithFencing(at: Span | undefined): Diagnostic {
 
 type Choice = Pick<Origin, 'why' | 'fidelity'> & { readonly policy: ClusterSettings['quorumPolicy'] };
 
-function policyFor(context: RuleContext): Choice {
+function chooseQuorumPolicy(context: RuleContext): Choice {
   const { cluster, options } = context;
-  const told = options.companion?.cluster.quorum;
-  const chosen = options.quorum ?? told?.value;
+  const configured = options.companion?.cluster.quorum;
+  const chosen = options.quorum ?? configured?.value;
   if (chosen !== undefined) {
-    const why = options.quorum === undefined ? `as set in ${told?.at.file}` : 'as chosen with --quorum';
-    // By the name that every release knows.
+    const why = options.quorum === undefined ? `as set in ${configured?.at.file}` : 'as chosen with --quorum';
+    // The policy `fence` is written as `suicide`, because every Pacemaker release accepts that name.
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
   }
   const areTwo = cluster.nodes.length <= 2;

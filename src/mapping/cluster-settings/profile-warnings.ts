@@ -4,20 +4,26 @@ import type { Downtime } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { trackingOf } from '../model/tracking.ts';
 import type { RuleContext } from '../rule.ts';
-import { nodeFailureMs, plannedMoveMs } from './downtime.ts';
+import { estimateNodeFailureMs, estimatePlannedMoveMs } from './downtime.ts';
 import { profileFindings } from './findings.ts';
 
-/** A planned move may take this much longer than with Keepalived before it counts as clearly worse. */
+/** A planned move may take this much longer than with Keepalived before kp2pcm warns about it. */
 const toleratedMs = 1000;
 
 /** IPaddr2 without the parameter nodad takes this long to start an IPv6 address (measured with 4.12). */
 const ipv6StartMs = 3600;
 
-/** Processor time per minute for one clone of ethmonitor, and the number of links from which that matters. */
+/**
+ * The processor time per minute that one ethmonitor clone uses. kp2pcm warns if a node monitors at least
+ * `manyLinks` links.
+ */
 const linkCostMs = 1300;
 const manyLinks = 4;
 
-/** Warns where the standard profile is clearly worse than Keepalived, and the fast profile is not. */
+/**
+ * Warns about configurations in which the standard profile is clearly worse than Keepalived and the fast
+ * profile would help.
+ */
 export function warnOfStandardProfile(
   context: RuleContext,
   tokenMs: number,
@@ -32,12 +38,12 @@ export function warnOfStandardProfile(
 
 function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downtime): Diagnostic[] {
   const { id, addresses } = group;
-  const moveMs = plannedMoveMs(group);
+  const moveMs = estimatePlannedMoveMs(group);
   if (addresses.length < 2 || moveMs <= before.plannedMoveMs + toleratedMs) return [];
   return [
     report(profileFindings.manyAddresses, {
       summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${secondsInWords(moveMs)} at each planned move`,
-      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${secondsInWords(nodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
+      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${secondsInWords(estimateNodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
@@ -48,7 +54,7 @@ function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
-  // Every system with pcs 0.12 has a recent IPaddr2.
+  // Every distribution that ships pcs 0.12 also has an IPaddr2 that supports nodad, so no warning is needed.
   if (!first || options.pcs === '0.12') return [];
   return [
     report(profileFindings.slowIpv6, {

@@ -23,23 +23,25 @@ export const transport: Rule = {
     const lines = cluster.configurations.flatMap(({ instances }) =>
       instances.map(({ sourceAddress }) => sourceAddress.from),
     );
-    const told = options.companion?.cluster.name;
+    const configured = options.companion?.cluster.name;
     const { name: clusterName, why } = chooseClusterName(cluster.nodes, options);
     const origin = createOrigin(name, 'equivalent', why, lines);
     return {
       cluster: { name: clusterName, origins: { name: origin } },
       diagnostics: [
-        ...overruled('--cluster-name', options.clusterName, told),
-        ...((options.companion?.nodes.length ?? 0) === 0 ? unusedSources(cluster) : []),
+        ...reportOverriddenSetting('--cluster-name', options.clusterName, configured),
+        ...((options.companion?.nodes.length ?? 0) === 0 ? reportUnusedSourceAddresses(cluster) : []),
       ],
       outcomes: cluster.configurations.flatMap(({ node, instances }) =>
-        instances.flatMap((instance) => instanceOutcomes(instance, isLinked(cluster, node, instance))),
+        instances.flatMap((instance) =>
+          assignTransportOutcomes(instance, isSourceUsedByCorosync(cluster, node, instance)),
+        ),
       ),
     };
   },
 };
 
-function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[] {
+function assignTransportOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[] {
   const { directive, sourceAddress, unicastPeers } = instance;
   const { from } = sourceAddress;
   const ownAddress =
@@ -81,19 +83,20 @@ function instanceOutcomes(instance: VrrpInstance, linked: boolean): RuleOutcome[
   ];
 }
 
-/** Whether the source of the instance's adverts is the address of a link. */
-function isLinked({ nodes }: FailoverCluster, node: string, instance: VrrpInstance): boolean {
+/** True if Corosync uses the source address of the instance's adverts for one of its links. */
+function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instance: VrrpInstance): boolean {
   const text = instance.sourceAddress.value?.text ?? '';
   return nodes.some(({ name, addresses }) => name === node && addresses.includes(text));
 }
 
-/** The instances whose sources become no link: one message for all nodes of an instance. */
-function unusedSources(cluster: FailoverCluster): Diagnostic[] {
-  // They have the address of another node, which follows from the wrong file.
+/** Warns once for each instance whose source addresses are not used for any Corosync link. */
+function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
+  // A node whose file is a copy of another node's file has the wrong source address, which another message
+  // reports.
   const copied = copiedNodes(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
   const moving = movingAddresses(instances);
-  // What is said of these says it all.
+  // Instances with wrong source addresses already have their own message.
   const wrong = wrongSources(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
@@ -102,11 +105,19 @@ function unusedSources(cluster: FailoverCluster): Diagnostic[] {
       const sources = members.flatMap(({ node, configured }) => {
         const { value, from } = configured.sourceAddress;
         return value && from
-          ? [{ node, value, text: value.text, from, isLink: isLinked(cluster, node, configured) }]
+          ? [
+              {
+                node,
+                value,
+                text: value.text,
+                from,
+                isLink: isSourceUsedByCorosync(cluster, node, configured),
+              },
+            ]
           : [];
       });
       const [first] = sources;
-      // With a single file another message says already that the other nodes are not known.
+      // If only one file was given, another message already reports that the other nodes are unknown.
       if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
         return [];
       const virtual = sources.find(({ value }) => moving.has(addressKey(value)));
@@ -124,18 +135,18 @@ function unusedSources(cluster: FailoverCluster): Diagnostic[] {
     });
 }
 
-/** Where the command line differs from kp2pcm.yaml. */
-export function overruled(
+/** Reports that a command line option overrides a different value in kp2pcm.yaml. */
+export function reportOverriddenSetting(
   option: string,
   chosen: string | undefined,
-  told: Located<string> | undefined,
+  configured: Located<string> | undefined,
 ): Diagnostic[] {
-  if (!told || chosen === undefined || chosen === told.value) return [];
-  const summary = `${option} overrides '${told.value}'`;
-  return [report(companionFindings.overruled, { summary, at: told.at })];
+  if (!configured || chosen === undefined || chosen === configured.value) return [];
+  const summary = `${option} overrides '${configured.value}'`;
+  return [report(companionFindings.overruled, { summary, at: configured.at })];
 }
 
-/** Addresses in kp2pcm.yaml that no node has, that move, or that are another node's. */
+/** Reports node addresses in kp2pcm.yaml that are invalid, are VIPs, or belong to another node. */
 export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluster): Diagnostic[] {
   const moving = movingAddresses(cluster.groups.flatMap(({ instances }) => instances));
   const sources = cluster.configurations.flatMap(({ node, instances }) =>
@@ -146,12 +157,12 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
   return nodes.flatMap(({ name: { value: node }, addresses }) =>
     addresses.flatMap(({ value: text, at }) => {
       const address = parseIpAddress(text);
-      const problem = address ? reservedFor(address) : notAnAddress(text);
+      const problem = address ? explainReservedAddress(address) : findHostNameProblem(text);
       if (problem !== undefined)
         return report(companionFindings.impossibleAddress, {
           summary: `${text} ${problem}`,
           at,
-          ...withoutZeros(text),
+          ...suggestRemovingLeadingZeros(text),
         });
       if (!address) return [];
       const key = addressKey(address);
@@ -176,16 +187,16 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
   );
 }
 
-/** What looks like an address is none, also where it could be looked up as a name. */
-function notAnAddress(text: string): string | undefined {
+/** Returns what is wrong with a text that is neither a valid IP address nor a usable host name. */
+function findHostNameProblem(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
   if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text))
     return 'refers to the local host on every node';
-  // The resolver takes every name that ends with a number for an IPv4 address.
+  // The resolver treats every name that ends in a number as an IPv4 address.
   return /(?:^|\.)(?:\d+|0x[\da-f]*)\.?$/i.test(text) ? 'is not an IPv4 address' : undefined;
 }
 
-function reservedFor({ family, value }: IpAddress): string | undefined {
+function explainReservedAddress({ family, value }: IpAddress): string | undefined {
   const first = Number(value >> (family === 'ipv4' ? 24n : 120n));
   const isLoopback = family === 'ipv4' ? first === 127 : value === 1n;
   if (isLoopback) return 'is a loopback address: other nodes cannot reach it';
@@ -194,7 +205,7 @@ function reservedFor({ family, value }: IpAddress): string | undefined {
   return isMulticast ? 'is a multicast or broadcast address' : undefined;
 }
 
-function withoutZeros(text: string): Pick<ReportDetails, 'detail' | 'help'> {
+function suggestRemovingLeadingZeros(text: string): Pick<ReportDetails, 'detail' | 'help'> {
   const decimal = text.replace(/\b0+(?=\d)/g, '');
   if (decimal === text || !parseIpAddress(decimal)) return {};
   return { detail: 'Programs read a number with a leading zero as octal.', help: `write ${decimal}` };

@@ -26,66 +26,77 @@ import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../translation.ts';
 import { chooseAddressForms, chooseProfile } from '../profile.ts';
 
-/** A failover group with addresses, or with scripts, routes or rules of its active node, and the ids of its elements in Pacemaker. */
+/**
+ * An instance or sync group that becomes a Pacemaker resource group. It has VIPs, or scripts, routes or rules
+ * that follow the active node.
+ */
 export interface MovingGroup {
-  /** Id of the Pacemaker group. */
+  /** The id of the Pacemaker resource group. */
   readonly id: string;
   readonly source: FailoverGroup;
   readonly profile: AgentProfile;
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
-  /** Addresses that another group has on the same interface, or that cannot be distinguished from such a one. */
+  /** The VIPs that get no resource here, because an earlier instance already has the same VIP. */
   readonly heldElsewhere: readonly HeldElsewhere[];
-  /** Names of the nodes that may run it: those that configure it, and peers without a file. */
+  /**
+   * The nodes that may run the group: all nodes that configure it, and all peers whose file was not given.
+   */
   readonly nodes: readonly string[];
-  /** Interfaces with a virtual MAC address that the group brings along. */
+  /** The virtual MAC interfaces that move with the group. */
   readonly vmacs: readonly MovingVmac[];
-  /** Set if kp2pcm.yaml lets it follow a resource of the cluster. */
+  /** Present if kp2pcm.yaml makes the group follow a promoted resource, such as a database primary. */
   readonly following?: FollowingInstance;
 }
 
 interface HeldElsewhere {
   readonly address: FailoverAddress;
-  /** The group that has it, and the instance from which it came. */
+  /** The resource group that holds the VIP. `instance` is the instance that configured the VIP first. */
   readonly group: string;
   readonly instance: string;
-  /** The second interface on which it is configured, if there is one. */
+  /** The interface of the duplicate VIP, if it differs from the interface of the first one. */
   readonly otherInterface?: string;
 }
 
 export interface MovingAddress {
-  /** Id of its resource. */
+  /** The id of the Pacemaker resource. */
   readonly id: string;
   readonly address: FailoverAddress;
-  /** Interface on each node of the group. */
+  /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
-  /** Keepalived had it on an interface that it created, which does not move with the address. */
+  /**
+   * Present if Keepalived created an interface of this kind for the VIP and the cluster does not keep that
+   * interface.
+   */
   readonly leaves?: MadeInterface['kind'];
   /**
-   * It is valid on its interface only, since it is link-local, on lo, or on several interfaces: the same value elsewhere is
-   * another address.
+   * True if the VIP is identified by its address together with its interface. That applies to link-local
+   * VIPs, VIPs on lo, and VIPs that are configured on several interfaces.
    */
   readonly byInterface: boolean;
-  /** Its resource has others of the instance too. */
+  /** True if the VIP belongs to a resource that holds a list of VIPs. */
   readonly isListed?: boolean;
 }
 
-/** An interface with a virtual MAC address that a group brings along. */
+/** A virtual MAC interface that moves with a resource group. */
 export interface MovingVmac {
-  /** Id of its resource. */
+  /** The id of the Pacemaker resource. */
   readonly id: string;
   readonly instance: FailoverInstance;
   readonly mac: string;
-  /** On each node of the group. */
+  /** The name of the virtual MAC interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   readonly bases: Readonly<Record<string, string>>;
-  /** Of the addresses on it. */
+  /** The address families of the VIPs on this interface. */
   readonly families: readonly string[];
 }
 
 type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 
-/** Gives ids to the groups that have addresses; groups first, so that they keep the plain names. */
+/**
+ * Decides which instances and sync groups become resource groups, and assigns ids to the groups and their
+ * VIPs. The groups get their ids first, so that they keep their names if an id is taken twice.
+ */
 export function buildMovingGroups(
   cluster: FailoverCluster,
   ids: ElementIds,
@@ -93,7 +104,8 @@ export function buildMovingGroups(
 ): MovingGroup[] {
   const nodesWithFifo = new Set(cluster.configurations.filter(hasFifo).map(({ node }) => node));
   const holding = cluster.groups.filter(
-    (group) => group.instances.some(({ addresses }) => addresses.length > 0) || acts(group, nodesWithFifo),
+    (group) =>
+      group.instances.some(({ addresses }) => addresses.length > 0) || hasStateActions(group, nodesWithFifo),
   );
   const named = holding.map((source) => ({ source, id: ids.take(source.name) }));
   const holders = new Map<string, Holder[]>();
@@ -103,29 +115,30 @@ export function buildMovingGroups(
   );
   const groups = named.map(({ source, id }) => {
     const heldElsewhere: HeldElsewhere[] = [];
-    const nodes = nodesOf(cluster, source);
+    const nodes = listEligibleNodes(cluster, source);
     const vmacs: MovingVmac[] = [];
     const addresses = source.instances.flatMap((instance) => {
-      const kept = options.vmac === 'macvlan' ? keptVmac(instance, made, nodes) : undefined;
+      const kept = options.vmac === 'macvlan' ? findKeepableVmac(instance, made, nodes) : undefined;
       const own = instance.addresses.flatMap((address): Omit<MovingAddress, 'byInterface'>[] => {
-        const interfaces = interfacesOf(instance.members, address, nodes, kept);
-        const leaves = leftInterface(instance, address, made, kept);
+        const interfaces = findInterfacePerNode(instance.members, address, nodes, kept);
+        const leaves = findDroppedInterfaceKind(instance, address, made, kept);
         const moving = { interfaces, ...(leaves && { leaves }) };
         const holder: Holder = { group: id, instance: instance.name, ...moving };
         const key = addressKey(address.first.address);
         const known = holders.get(key) ?? [];
-        const elsewhere = known.flatMap((other) => sharedWith(other, holder))[0];
+        const elsewhere = known.flatMap((other) => findConflict(other, holder))[0];
         if (elsewhere ? elsewhere.otherInterface : known.length > 0) onSeveral.add(key);
         if (elsewhere) {
           heldElsewhere.push({ address, ...elsewhere });
           return [];
         }
         holders.set(key, [...known, holder]);
-        // Where nodes have different names, the first in alphabetical order, whatever the order of the nodes.
+        // If the interface name differs between nodes, the id uses the alphabetically first name, so that the
+        // order of the nodes does not matter.
         const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.take(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
-      if (kept) vmacs.push(...vmacUnder(own, instance, kept, ids));
+      if (kept) vmacs.push(...createVmacIfUsed(own, instance, kept, ids));
       return own;
     });
     return { id, source, addresses, heldElsewhere, nodes, vmacs };
@@ -137,13 +150,16 @@ export function buildMovingGroups(
     form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
-      byInterface: isByInterface(moving, onSeveral.has(addressKey(moving.address.first.address))),
+      byInterface: isIdentifiedByInterface(moving, onSeveral.has(addressKey(moving.address.first.address))),
     })),
   }));
 }
 
-/** What use_vmac of an instance can become; undefined unless all nodes have it, with one MAC address. */
-function keptVmac(
+/**
+ * Returns the virtual MAC interface that the cluster can keep for an instance. Returns undefined unless all
+ * nodes have use_vmac with the same MAC address.
+ */
+function findKeepableVmac(
   { members }: FailoverInstance,
   made: ReadonlyMap<VrrpInstance, MadeInterface>,
   nodes: readonly string[],
@@ -154,15 +170,15 @@ function keptVmac(
   });
   const [first] = found;
   if (!first || found.length < members.length || found.some(({ mac }) => mac !== first.mac)) return undefined;
-  const onNodes = (key: 'name' | 'base') =>
+  const collectPerNode = (key: 'name' | 'base') =>
     Object.fromEntries(
       nodes.map((node) => [node, (found.find((owner) => owner.node === node) ?? first)[key]]),
     );
-  return { mac: first.mac, interfaces: onNodes('name'), bases: onNodes('base') };
+  return { mac: first.mac, interfaces: collectPerNode('name'), bases: collectPerNode('base') };
 }
 
-/** The interface that some of the addresses are on. */
-function vmacUnder(
+/** Creates the entry for a kept virtual MAC interface, if at least one of the VIPs is on that interface. */
+function createVmacIfUsed(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
   instance: FailoverInstance,
   kept: KeptVmac,
@@ -177,8 +193,11 @@ function vmacUnder(
   return [{ id: ids.take(`vmac-${name}`), instance, families, ...kept }];
 }
 
-/** The kind of interface that the address leaves, if Keepalived has it on one that it created. */
-function leftInterface(
+/**
+ * If Keepalived created an interface for the VIP and the cluster does not keep it, returns the kind of that
+ * interface.
+ */
+function findDroppedInterfaceKind(
   { members }: FailoverInstance,
   { entries }: FailoverAddress,
   made: ReadonlyMap<VrrpInstance, MadeInterface>,
@@ -196,8 +215,11 @@ function leftInterface(
   return undefined;
 }
 
-/** A link-local address is ambiguous without its interface; on lo the cutover has placeholders. */
-function isByInterface(
+/**
+ * True if the scripts must identify the VIP by its interface too. A link-local or repeated address is
+ * ambiguous without its interface, and the cutover puts placeholder addresses on lo.
+ */
+function isIdentifiedByInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
   isOnSeveral: boolean,
 ): boolean {
@@ -208,10 +230,11 @@ function isByInterface(
 type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere, 'group' | 'instance'>;
 
 /**
- * Why the same address cannot have a second resource: it is on the same interface, or one of the two is on an interface that
- * Keepalived created and the plan does not name. Empty if it can.
+ * Checks whether a repeated VIP conflicts with its first occurrence, and returns an empty list if it can have
+ * its own resource. The two conflict if they share an interface on some node, or if either was on an
+ * interface that Keepalived created and the cluster does not keep.
  */
-function sharedWith(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
+function findConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
   const all = Object.entries(wanted.interfaces);
   const others = all.filter(([node, name]) => entryIn(holder.interfaces, node) !== name);
   const [, otherInterface] = others[0] ?? [];
@@ -222,10 +245,13 @@ function sharedWith(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'addres
 }
 
 /**
- * Whether something happens on its active node even without an address: for example, a notify script moves an address of the
- * cloud. A FIFO in global_defs hears of every instance of its node.
+ * True if a group needs an active node even without a VIP, because it has notify scripts, routes or rules. A
+ * FIFO in global_defs counts too, because Keepalived writes the state of every instance to it.
  */
-function acts({ instances, syncGroups }: FailoverGroup, nodesWithFifo: ReadonlySet<string>): boolean {
+function hasStateActions(
+  { instances, syncGroups }: FailoverGroup,
+  nodesWithFifo: ReadonlySet<string>,
+): boolean {
   if (membersOf({ instances }).some(({ node }) => nodesWithFifo.has(node))) return true;
   const configured = configuredIn({ instances });
   return (
@@ -239,38 +265,44 @@ export function hasFifo({ globals }: NodeConfiguration): boolean {
   return globals.notifyFifo.path !== undefined || globals.vrrpNotifyFifo.path !== undefined;
 }
 
-function nodesOf(cluster: FailoverCluster, group: FailoverGroup): string[] {
+function listEligibleNodes(cluster: FailoverCluster, group: FailoverGroup): string[] {
   const configured = new Set(membersOf(group).map(({ node }) => node));
   return cluster.nodes
     .filter(({ name, file }) => file === undefined || configured.has(name))
     .map(({ name }) => name);
 }
 
-/** The interface of an address on each node; for a peer without a file that of the first node is assumed. */
-function interfacesOf(
+/**
+ * Returns the interface of a VIP on each node. A peer without a file is assumed to use the same interface as
+ * the first node.
+ */
+function findInterfacePerNode(
   members: FailoverInstance['members'],
   address: FailoverAddress,
   nodes: readonly string[],
   kept: KeptVmac | undefined,
 ): Record<string, string> {
-  const nameOn = (node: string, configured?: VrrpInstance, entry?: VirtualAddress) => {
+  const findInterfaceName = (node: string, configured?: VrrpInstance, entry?: VirtualAddress) => {
     const own = configured?.interface.value;
     if (entry?.device !== undefined && entry.device !== own) return entry.device;
     return kept ? kept.interfaces[node] : own;
   };
   const [only] = members;
-  const first = only && nameOn(only.node, only.configured, address.first);
+  const first = only && findInterfaceName(only.node, only.configured, address.first);
   const found: Record<string, string> = {};
   for (const node of nodes) {
     const entry = address.entries.find((candidate) => candidate.node === node)?.configured;
     const instance = members.find((member) => member.node === node)?.configured;
-    const name = nameOn(node, instance, entry) ?? first;
+    const name = findInterfaceName(node, instance, entry) ?? first;
     if (name !== undefined) found[node] = name;
   }
   return found;
 }
 
-/** One event does not exist without VRRP; its lines have a default outcome. */
+/**
+ * True if the cluster runs notify scripts for this event. Only master_rx_lower_pri is unsupported, because it
+ * needs VRRP adverts.
+ */
 export function isEventSupported({ event }: NotifyScript): boolean {
   return event !== 'master_rx_lower_pri';
 }

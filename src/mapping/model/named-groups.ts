@@ -2,7 +2,7 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import type { NeededBy } from '../../companion/services.ts';
 import type { MovingGroup } from './moving-group.ts';
 
-/** The group that an instance, or a sync group, has become. */
+/** Finds the resource group that contains the instance or sync group with this name. */
 export function findGroupByName(groups: readonly MovingGroup[], name: string): MovingGroup | undefined {
   return (
     groups.find(({ source }) => source.name === name) ??
@@ -10,7 +10,7 @@ export function findGroupByName(groups: readonly MovingGroup[], name: string): M
   );
 }
 
-/** What needs a service, by the groups that its instances have become. */
+/** Sorts the needed-by entries of a service by the resource group that contains each entry's instance. */
 export function groupDependentsByResourceGroup(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],

@@ -17,31 +17,35 @@ import { createOptionalStartOrder } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArgumentsPerNode } from '../script-arguments.ts';
 
-/** A setting of instances that a clone applies on every node, active or not. */
+/** An instance setting that a cloned agent applies on each node, whether or not the node holds the VIPs. */
 interface HostSetting {
-  /** The name of the rule, of the agent and of its resource. */
+  /** The name that the rule, the agent and the resource share. */
   readonly name: 'no-accept' | 'promote-secondaries';
-  /** The parameter of the agent that has the words of all instances. */
+  /** The name of the agent parameter that lists the affected VIPs or interfaces of all instances. */
   readonly parameter: string;
   readonly does: string;
-  /** The directive by which an instance of the group has the setting. */
-  lineOf(instance: VrrpInstance, group: MovingGroup): BoundDirective | undefined;
-  /** What the agent must know of an instance. */
-  wordsOf(instance: VrrpInstance, group: MovingGroup, node: string): readonly string[];
+  /** Returns the line that turns the setting on for this instance, if there is one. */
+  findLine(instance: VrrpInstance, group: MovingGroup): BoundDirective | undefined;
+  /** Returns the VIPs or interfaces that this instance adds to the agent's parameter. */
+  listValues(instance: VrrpInstance, group: MovingGroup, node: string): readonly string[];
 }
 
-/** The clone, its ban from nodes that do not need it, and the order in which groups stop before it does; undefined where no instance has the setting. */
-function hostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
+/**
+ * Creates the clone for a host setting, bans it from nodes that do not need it, and makes the groups stop
+ * before it. Returns undefined if no instance has the setting.
+ */
+function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, does } = setting;
   const having = groups.flatMap((group) =>
     membersOf(group.source).flatMap(({ node, configured }) => {
-      const line = setting.lineOf(configured, group);
-      return line ? [{ group, node, line, words: setting.wordsOf(configured, group, node) }] : [];
+      const line = setting.findLine(configured, group);
+      return line ? [{ group, node, line, words: setting.listValues(configured, group, node) }] : [];
     }),
   );
-  const wordsOn = (node: string) => having.flatMap((owner) => (owner.node === node ? owner.words : []));
+  const listValuesOnNode = (node: string) =>
+    having.flatMap((owner) => (owner.node === node ? owner.words : []));
   const words = joinArgumentsPerNode(
-    cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(wordsOn(node))] })),
+    cluster.configurations.map(({ node }) => ({ node, configured: [...new Set(listValuesOnNode(node))] })),
   );
   if (words === undefined) return undefined;
   const lines = having.map(({ line }) => line);
@@ -61,20 +65,28 @@ function hostSetting(setting: HostSetting, { cluster, ids, groups }: RuleContext
   return { id: resource.id, lines, contribution: { ...clone, orders } };
 }
 
-/** With it Keepalived adds no rules (seen with 2.2.7). */
-const isOwner = ({ priority }: VrrpInstance) => priority.value === ownerPriority;
+/**
+ * True if the instance has priority 255. Keepalived adds no firewall rules for such an address owner
+ * (observed with 2.2.7).
+ */
+const isAddressOwner = ({ priority }: VrrpInstance) => priority.value === ownerPriority;
 
 const acceptance: HostSetting = {
   name: 'no-accept',
   parameter: 'addresses',
   does: 'drops packets to and from the VIPs with nftables, except neighbour discovery',
-  /** What keeps the host from answering: no_accept, or what switches strict mode on (the same rules in 2.2.7). */
-  lineOf: (instance) =>
-    isOwner(instance) || instance.accepts.value ? undefined : (instance.accepts.from ?? instance.strict.from),
-  wordsOf: ({ addresses, interface: own }, group, node) =>
+  /**
+   * Returns the no_accept line, or the line that enables strict mode. Keepalived 2.2.7 creates the same
+   * firewall rules for both.
+   */
+  findLine: (instance) =>
+    isAddressOwner(instance) || instance.accepts.value
+      ? undefined
+      : (instance.accepts.from ?? instance.strict.from),
+  listValues: ({ addresses, interface: own }, group, node) =>
     addresses.map((entry) => {
       const { text } = entry.address;
-      // A link-local address is one of its interface.
+      // A link-local address is unique only together with its interface, so the interface is appended to it.
       if (!isLinkLocal(entry.address)) return text;
       const moving = group.addresses.find(({ address: { entries } }) =>
         entries.some(({ configured }) => configured === entry),
@@ -90,7 +102,7 @@ export const noAccept: Rule = {
     'no_accept becomes a clone of ocf:kp2pcm:no-accept, which drops packets to the VIPs with the same nftables rules as Keepalived; so does strict mode, unless the instance has accept or is the address owner',
   apply(context) {
     const { configurations } = context.cluster;
-    const made = hostSetting(acceptance, context);
+    const made = buildHostSettingClone(acceptance, context);
     const instances = configurations.flatMap((configuration) => configuration.instances);
     const strict = new Set(
       configurations.flatMap((configuration) => [
@@ -102,7 +114,7 @@ export const noAccept: Rule = {
       ...made?.contribution,
       outcomes: [
         ...assignOutcome(
-          instances.filter(isOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
+          instances.filter(isAddressOwner).map(({ accepts }) => (accepts.value ? undefined : accepts.from)),
           'not-needed',
           'The instance is the address owner (priority 255), so the host answered on the VIPs anyway. It does the same in the cluster.',
         ),
@@ -117,7 +129,7 @@ export const noAccept: Rule = {
   },
 };
 
-/** The outcomes of vrrp_strict and strict_mode. */
+/** Assigns the outcome of a vrrp_strict or strict_mode line. */
 function assignStrictModeOutcomes(
   line: BoundDirective,
   instances: readonly VrrpInstance[],
@@ -126,7 +138,7 @@ function assignStrictModeOutcomes(
 ): RuleOutcome[] {
   const concerned = instances.filter(({ strict }) => strict.from === line);
   const dropping = concerned.filter(
-    (instance) => !instance.accepts.value && !isOwner(instance) && instance.addresses.length > 0,
+    (instance) => !instance.accepts.value && !isAddressOwner(instance) && instance.addresses.length > 0,
   );
   const adverts =
     'This line made Keepalived follow the VRRP standard for adverts, which the cluster does not send';
@@ -143,7 +155,7 @@ function assignStrictModeOutcomes(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => configuredIn(source)));
-  // Where an address is in no group, the default outcome of the line says so.
+  // If some VIP is in no resource group, the line keeps its default outcome, which explains that case.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
   return assignOutcome(
     [line],
@@ -152,29 +164,36 @@ function assignStrictModeOutcomes(
   );
 }
 
-/** Of the interface of the instance alone, not of those of its addresses (seen with 2.2.7). */
+/**
+ * Keepalived sets promote_secondaries only on the instance's own interface, not on other interfaces of its
+ * VIPs (observed with 2.2.7).
+ */
 const promotion: HostSetting = {
   name: 'promote-secondaries',
   parameter: 'interfaces',
   does: 'keeps the sysctl promote_secondaries of the interfaces at 1',
-  lineOf: (instance, group) => {
+  findLine: (instance, group) => {
     const { value, from } = instance.promotesSecondaries;
-    // Most instances have no such line, and a group may have a thousand of them.
+    // This early return saves time, because most instances lack the line and a group can have a thousand
+    // instances.
     if (from === undefined) return undefined;
-    return value || leaving(instance, group).length > 0 ? from : undefined;
+    return value || findVipsLeavingVirtualInterface(instance, group).length > 0 ? from : undefined;
   },
-  wordsOf: (instance, group, node) => {
+  listValues: (instance, group, node) => {
     const { interface: own, promotesSecondaries } = instance;
     if (promotesSecondaries.value) return own.value === undefined ? [] : [own.value];
-    return leaving(instance, group).flatMap(({ interfaces }) => entryIn(interfaces, node) ?? []);
+    return findVipsLeavingVirtualInterface(instance, group).flatMap(
+      ({ interfaces }) => entryIn(interfaces, node) ?? [],
+    );
   },
 };
 
 /**
- * Addresses of the instance that move from a virtual interface to its base interface. 2.2.7 logs that it sets the sysctl for
- * those by itself, and does for a macvlan (seen); an ipvlan was not tested.
+ * Finds the VIPs of an instance that move from a virtual interface to its base interface. Keepalived 2.2.7
+ * sets promote_secondaries on virtual interfaces automatically. That was observed for a macvlan and not
+ * tested for an ipvlan.
  */
-function leaving({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
+function findVipsLeavingVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(
     ({ leaves, address }) =>
       leaves !== undefined && address.entries.some(({ configured }) => addresses.includes(configured)),
@@ -186,7 +205,7 @@ export const promoteSecondaries: Rule = {
   sentence:
     'promote_secondaries becomes a clone of a kp2pcm agent, which keeps the sysctl of the interface at 1 while the cluster runs',
   apply(context) {
-    const made = hostSetting(promotion, context);
+    const made = buildHostSettingClone(promotion, context);
     const carried = new Set(made?.lines);
     const instances = context.cluster.configurations.flatMap((configuration) => configuration.instances);
     return {

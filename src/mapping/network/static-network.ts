@@ -15,34 +15,40 @@ import { quoteText } from '../../shell/quote-text.ts';
 import { assignOutcome, placesOf } from '../contribution.ts';
 import type { Rule } from '../rule.ts';
 import {
-  addressWord,
-  familyOption,
-  ipWords,
-  markWord,
-  networkWord,
+  buildRouteCommand,
+  buildRuleArguments,
+  formatAddress,
+  formatFirewallMark,
+  formatNetwork,
   preferences,
-  routeCommand,
-  ruleWords,
+  toFamilyOption,
+  toIpArguments,
 } from './virtual-routing.ts';
 
-/** A static entry as a section of systemd.network(5), by version 252; or the words of it that have none there. */
-type NetworkdSection = ReturnType<typeof section>;
+/**
+ * A static entry as a section of a systemd.network file (version 252), with the options that systemd-networkd
+ * cannot express.
+ */
+type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 
 /**
- * `NAME=VALUE` for each setting that has a value. The keys of `unsaid` with a value cannot be expressed; nor can a value that
- * the file's syntax could read otherwise. Without an interface it is in the file of any.
+ * Builds a section of a systemd.network file, with a `NAME=VALUE` line for each setting that has a value. A
+ * value with special characters counts as unsupported, because networkd might misread it.
+ *
+ * @param device the interface whose file gets the section, or undefined if any file will do
+ * @param unsupported the options that networkd cannot express; those with a value are reported
  */
-function section(
+function buildNetworkdSection(
   title: string,
   device: string | undefined,
   settings: Readonly<Record<string, NamedNumber | boolean | undefined>>,
-  unsaid: Readonly<Record<string, unknown>>,
+  unsupported: Readonly<Record<string, unknown>>,
 ) {
   const isGiven = ([, value]: readonly [string, unknown]) => value !== undefined && value !== false;
   const given = Object.entries(settings)
     .filter(isGiven)
     .map(([name, value]) => [name, value === true ? 'yes' : String(value)] as const);
-  const named = Object.entries(unsaid)
+  const named = Object.entries(unsupported)
     .filter(isGiven)
     .map(([word]) => word);
   const strange = given.filter(([, value]) => !/^[A-Za-z0-9_.:/-]+$/.test(value));
@@ -50,18 +56,18 @@ function section(
     interface: device,
     title,
     lines: given.map((pair) => pair.join('=')),
-    unsaid: named.length > 0 ? named : strange.map(([name, value]) => `${value} for ${name}`),
+    unsupported: named.length > 0 ? named : strange.map(([name, value]) => `${value} for ${name}`),
   };
 }
 
-function addressSection(entry: VirtualAddress, device: string): NetworkdSection {
+function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSection {
   const { address, prefixLength, peer, broadcast, unusual } = entry;
   const isIpv6 = address.family === 'ipv6';
   const lifetime = preferredLifetime(entry);
   const settings = {
-    Address: `${addressWord(address)}/${prefixLength}`,
-    Peer: peer && `${addressWord(peer)}/${bitsOf(peer.family)}`,
-    // By itself networkd sets all host bits, where Keepalived sets none.
+    Address: `${formatAddress(address)}/${prefixLength}`,
+    Peer: peer && `${formatAddress(peer)}/${bitsOf(peer.family)}`,
+    // By default, networkd derives a broadcast address, whereas Keepalived sets none.
     Broadcast: broadcast ?? (isIpv6 || peer || prefixLength > 30 ? undefined : 'no'),
     Scope: entry.scope,
     Label: entry.label,
@@ -72,25 +78,25 @@ function addressSection(entry: VirtualAddress, device: string): NetworkdSection 
     ManageTemporaryAddress: unusual.includes('mngtmpaddr'),
     AutoJoin: unusual.includes('autojoin'),
   };
-  return section('Address', device, settings, {
+  return buildNetworkdSection('Address', device, settings, {
     [`preferred_lft ${lifetime}`]: lifetime && lifetime !== '0',
   });
 }
 
-function routeSection(route: Route): NetworkdSection {
+function buildRouteSection(route: Route): NetworkdSection {
   const { type, destination, gateway, table, metrics, sourceSelector, preferredSource } = route;
   const { mtu, advmss, reordering, cwnd, ssthresh, congctl, rtt, rttvar, hoplimit, window } = metrics;
-  // Types without a next hop, and so without an interface.
+  // These route types have no next hop and therefore no interface.
   const isRefusal = ['blackhole', 'unreachable', 'prohibit', 'throw'].includes(type);
   const device = isRefusal ? undefined : route.device;
   const everything = destination.family === 'ipv6' ? '::/0' : '0.0.0.0/0';
   const settings = {
     Type: type !== 'unicast' && type,
-    Destination: networkWord(destination).replace('default', everything),
-    Gateway: gateway && addressWord(gateway),
+    Destination: formatNetwork(destination).replace('default', everything),
+    Gateway: gateway && formatAddress(gateway),
     GatewayOnLink: route.onLink,
-    Source: sourceSelector && networkWord(sourceSelector),
-    PreferredSource: preferredSource && addressWord(preferredSource),
+    Source: sourceSelector && formatNetwork(sourceSelector),
+    PreferredSource: preferredSource && formatAddress(preferredSource),
     Table: table !== 254 && table,
     Metric: route.metric,
     Protocol: route.protocol ?? ownProtocol,
@@ -100,10 +106,10 @@ function routeSection(route: Route): NetworkdSection {
     TCPAdvertisedMaximumSegmentSize: advmss?.value,
     InitialCongestionWindow: metrics.initcwnd,
     InitialAdvertisedReceiveWindow: metrics.initrwnd,
-    QuickAck: yesOrNo(metrics.quickack),
-    FastOpenNoCookie: yesOrNo(metrics.fastopenNoCookie),
+    QuickAck: toNetworkdBoolean(metrics.quickack),
+    FastOpenNoCookie: toNetworkdBoolean(metrics.fastopenNoCookie),
   };
-  return section('Route', device, settings, {
+  return buildNetworkdSection('Route', device, settings, {
     'no interface is named': !isRefusal && device === undefined,
     nexthop: route.nexthops.length > 0,
     vrf: route.vrf,
@@ -112,7 +118,7 @@ function routeSection(route: Route): NetworkdSection {
     encap: route.encapsulation,
     expires: route.expiresSeconds,
     append: route.placement === 'append',
-    ...unknownTable(table),
+    ...markUnsupportedTableName(table),
     'mtu lock': mtu?.locked,
     'advmss lock': advmss?.locked,
     ...{ reordering, cwnd, ssthresh, congctl, rtt, rttvar, rto_min: metrics.rtoMin, hoplimit, window },
@@ -120,57 +126,57 @@ function routeSection(route: Route): NetworkdSection {
   });
 }
 
-const yesOrNo = (value: number | undefined) => (value === 0 ? 'no' : value !== undefined);
+const toNetworkdBoolean = (value: number | undefined) => (value === 0 ? 'no' : value !== undefined);
 
-function unknownTable(table: NamedNumber | undefined): Record<string, boolean> {
+function markUnsupportedTableName(table: NamedNumber | undefined): Record<string, boolean> {
   const isKnown = typeof table !== 'string' || ['default', 'main', 'local'].includes(table);
   return { [`table ${table} by its name`]: !isKnown };
 }
 
-function ruleSection(rule: RoutingRule): NetworkdSection {
+function buildRuleSection(rule: RoutingRule): NetworkdSection {
   const { source, destination, action, fwmark, tos, protocol, suppressGroup } = rule;
   const table = action.kind === 'table' ? action.table : undefined;
   const isRefusal = ['blackhole', 'unreachable', 'prohibit'].includes(action.kind);
   const settings = {
     Family: !source?.address && !destination?.address && rule.family,
     InvertRule: rule.inverted,
-    From: source?.address && networkWord(source),
-    To: destination?.address && networkWord(destination),
+    From: source?.address && formatNetwork(source),
+    To: destination?.address && formatNetwork(destination),
     TypeOfService: tos,
-    FirewallMark: fwmark && markWord(fwmark, String),
+    FirewallMark: fwmark && formatFirewallMark(fwmark, String),
     IncomingInterface: rule.incomingInterface,
     OutgoingInterface: rule.outgoingInterface,
-    User: rangeWord(rule.userIds),
+    User: formatRange(rule.userIds),
     IPProtocol: rule.transport,
-    SourcePort: rangeWord(rule.sourcePorts),
-    DestinationPort: rangeWord(rule.destinationPorts),
+    SourcePort: formatRange(rule.sourcePorts),
+    DestinationPort: formatRange(rule.destinationPorts),
     Priority: rule.preference,
     Table: table,
     Type: isRefusal && action.kind,
     SuppressPrefixLength: rule.suppressPrefixLength,
     SuppressInterfaceGroup: suppressGroup,
   };
-  return section('RoutingPolicyRule', undefined, settings, {
+  return buildNetworkdSection('RoutingPolicyRule', undefined, settings, {
     [action.kind]: action.kind !== 'table' && !isRefusal,
     realms: rule.realms,
     tun_id: rule.tunnelId,
-    // The mark of who made the rule, which networkd sets to its own.
+    // The protocol records which program created the rule, and networkd always sets its own value.
     protocol: protocol !== ownProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',
-    ...unknownTable(table),
+    ...markUnsupportedTableName(table),
   });
 }
 
-function rangeWord(range: NumberRange | undefined): string | undefined {
+function formatRange(range: NumberRange | undefined): string | undefined {
   return range && [...new Set([range.low, range.high])].join('-');
 }
 
-/** Where the files are put: neither a package manager nor Keepalived writes there. */
+/** The script and its unit are installed at paths that neither the package manager nor Keepalived uses. */
 const staticScriptPath = '/usr/local/sbin/kp2pcm-static-network';
 const staticUnitPath = '/etc/systemd/system/kp2pcm-static-network.service';
 
-/** Where the lines for systemd-networkd are put, to copy. */
+/** The directory for the generated systemd-networkd settings, which the administrator copies from there. */
 const networkdDirectory = '/usr/local/share/kp2pcm/networkd';
 
 export const staticEntries: Rule = {
@@ -180,19 +186,19 @@ export const staticEntries: Rule = {
   apply({ cluster }) {
     const having = cluster.configurations.flatMap((configuration) => {
       const { node, directives } = configuration;
-      const script = staticScript(configuration);
+      const script = generateStaticScript(configuration);
       if (script === undefined) return [];
       const blocks = childrenNamed(
         { children: directives },
         ...['static_ipaddress', 'static_routes', 'static_rules'],
       ).filter(({ children }) => children.length > 0);
       const lines = [...walkBound(blocks)].filter(({ verdict }) => !verdict);
-      return [{ node, script, lines, networkd: networkdFiles(configuration) }];
+      return [{ node, script, lines, networkd: generateNetworkdFiles(configuration) }];
     });
     if (having.length === 0) return {};
     const lines = having.flatMap((onNode) => onNode.lines);
     const nodes = having.map(({ node }) => node).join(', ');
-    const inPart = having.some(({ networkd }) => networkd.some(({ isInPart }) => isInPart));
+    const inPart = having.some(({ networkd }) => networkd.some(({ needsUnit }) => needsUnit));
     const reason =
       'Keepalived kept the static addresses, routes and rules while it ran. They stay after the cutover, but are lost when the host restarts. migrate.sh installs a script and a systemd unit that restore them.';
     const wayOut = `On ${nodes}, before the host restarts, run \`systemctl daemon-reload\` and \`systemctl enable --now kp2pcm-static-network.service\`. Later, add the entries to the host's own network configuration and disable the unit. The settings for systemd-networkd are in ${networkdDirectory}${
@@ -237,23 +243,27 @@ export const staticEntries: Rule = {
 
 type StaticEntries = Pick<NodeConfiguration, 'staticAddresses' | 'staticRoutes' | 'staticRules' | 'globals'>;
 
-type StaticCommand = ReturnType<typeof commandsOf>[number];
+type StaticCommand = ReturnType<typeof buildStaticCommands>[number];
 
-/** What follows `ip` for each static entry, with `add` and with `del`, and the same for systemd-networkd, in Keepalived's order. */
-function commandsOf({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
+/**
+ * Returns, for each static entry in Keepalived's order, the `ip` arguments that add and delete it and its
+ * systemd-networkd section.
+ */
+function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
   return [
     ...staticAddresses
       .filter((entry) => !isUnassignable(entry))
       .map((entry) => {
         const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
-        const own = addressWord(address);
+        const own = formatAddress(address);
         const which = [
-          // The kernel finds an IPv4 address again by its peer alone.
-          ...(peer ? [own, 'peer', `${addressWord(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
+          // The peer is also needed to delete the address, because the kernel identifies such an IPv4 address
+          // by its peer.
+          ...(peer ? [own, 'peer', `${formatAddress(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
           ...['dev', device],
         ];
         const lifetime = preferredLifetime(entry);
-        const options = ipWords({
+        const options = toIpArguments({
           brd: entry.broadcast,
           scope: entry.scope,
           label: entry.label,
@@ -265,30 +275,38 @@ function commandsOf({ staticAddresses, staticRoutes, staticRules, globals }: Sta
           mngtmpaddr: unusual.includes('mngtmpaddr'),
           autojoin: unusual.includes('autojoin'),
         });
-        const command = (verb: string) => [familyOption(address.family), 'address', verb, ...which];
+        const buildCommand = (verb: string) => [toFamilyOption(address.family), 'address', verb, ...which];
         return {
-          add: [...command('add'), ...options],
-          del: command('del'),
-          networkd: addressSection(entry, device),
+          add: [...buildCommand('add'), ...options],
+          del: buildCommand('del'),
+          networkd: buildAddressSection(entry, device),
         };
       }),
     ...staticRoutes.map((route) => ({
-      add: routeCommand(route, route.placement),
-      del: routeCommand(route, 'del'),
-      networkd: routeSection(route),
+      add: buildRouteCommand(route, route.placement),
+      del: buildRouteCommand(route, 'del'),
+      networkd: buildRouteSection(route),
     })),
     ...staticRules.map((rule) => {
-      const command = (verb: string) => [familyOption(rule.family), 'rule', verb, ...ruleWords(rule)];
-      return { add: command('add'), del: command('del'), networkd: ruleSection(rule) };
+      const buildCommand = (verb: string) => [
+        toFamilyOption(rule.family),
+        'rule',
+        verb,
+        ...buildRuleArguments(rule),
+      ];
+      return { add: buildCommand('add'), del: buildCommand('del'), networkd: buildRuleSection(rule) };
     }),
   ];
 }
 
-/** A script that adds and removes the static entries of a node; undefined where it has none. */
-export function staticScript(entries: StaticEntries): string | undefined {
-  const commands = commandsOf(entries);
+/**
+ * Generates the shell script that adds and removes the static entries of a node. Returns undefined if the
+ * node has none.
+ */
+export function generateStaticScript(entries: StaticEntries): string | undefined {
+  const commands = buildStaticCommands(entries);
   if (commands.length === 0) return undefined;
-  const lines = (which: readonly (readonly string[])[]) =>
+  const formatCommands = (which: readonly (readonly string[])[]) =>
     which.map((words) => `    try ${words.map(quoteText).join(' ')}`).join('\n');
   return `#!/bin/sh
 #
@@ -301,10 +319,10 @@ try() {
 
 case \${1:-} in
   start)
-${lines(commands.map(({ add }) => add))}
+${formatCommands(commands.map(({ add }) => add))}
     ;;
   stop)
-${lines(commands.map(({ del }) => del).reverse())}
+${formatCommands(commands.map(({ del }) => del).reverse())}
     ;;
   *)
     echo "usage: $0 start|stop" >&2
@@ -316,29 +334,33 @@ exit 0
 }
 
 /**
- * The same entries as drop-ins for the files that systemd-networkd has for the interfaces; entries without an interface are
- * in the first.
+ * Generates one systemd-networkd drop-in per interface for the static entries. Entries without an interface
+ * go into the first file.
  */
-export function networkdFiles(entries: StaticEntries) {
-  const commands = commandsOf(entries);
+export function generateNetworkdFiles(entries: StaticEntries) {
+  const commands = buildStaticCommands(entries);
   const [first = 'any'] = commands.flatMap(({ networkd }) => networkd.interface ?? []);
   const byLink = groupedBy(commands, ({ networkd }) => networkd.interface ?? first);
-  /** Whether entries are left to the unit. */
-  const isInPart = (some: readonly StaticCommand[]) =>
-    some.some(({ networkd }) => networkd.unsaid.length > 0);
-  const head = (link: string) => networkdHead(link, byLink.size === 1 && !isInPart(commands));
+  /**
+   * True if networkd cannot express some of these entries, so that the systemd unit must still manage them.
+   */
+  const needsUnit = (some: readonly StaticCommand[]) =>
+    some.some(({ networkd }) => networkd.unsupported.length > 0);
+  const formatHeader = (link: string) =>
+    formatNetworkdHeader(link, byLink.size === 1 && !needsUnit(commands));
   return [...byLink].map(([link, own]) => ({
     interface: link,
-    content: `${[head(link), ...own.map(networkdText)].join('\n\n')}\n`,
-    isInPart: isInPart(own),
+    content: `${[formatHeader(link), ...own.map(formatNetworkdSection)].join('\n\n')}\n`,
+    needsUnit: needsUnit(own),
   }));
 }
 
 /**
- * networkd fails if an address exists already (252), and the unit removes the entries of its script when it stops: so each
- * entry is in one of the two. The unit is stopped first, which removes its entries, and started again with those it keeps.
+ * Returns the instructions at the top of a networkd drop-in. Each entry must be managed either by networkd or
+ * by the unit, because networkd 252 fails if an address already exists. Stopping the unit removes all its
+ * entries, so the administrator stops it first and later starts it with only the remaining entries.
  */
-function networkdHead(link: string, isAll: boolean): string {
+function formatNetworkdHeader(link: string, isAll: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);
   const rest = isAll
     ? `#  5. This file has all entries of this host, so leave the unit disabled. Run pcs cluster start.`
@@ -357,14 +379,14 @@ function networkdHead(link: string, isAll: boolean): string {
 ${rest}`;
 }
 
-function networkdText({ add, networkd: { title, lines, unsaid } }: StaticCommand): string {
-  const printable = (text: string) => text.replace(/[^\P{C}]/gu, '?');
-  const command = printable(`ip ${add.map(quoteText).join(' ')}`);
-  if (unsaid.length === 0) return [`# ${command}`, `[${title}]`, ...lines].join('\n');
-  return `# NOT SUPPORTED by networkd, needs the unit: ${command}\n# systemd.network(5) cannot express: ${printable(unsaid.join(', '))}`;
+function formatNetworkdSection({ add, networkd: { title, lines, unsupported } }: StaticCommand): string {
+  const replaceControlCharacters = (text: string) => text.replace(/[^\P{C}]/gu, '?');
+  const command = replaceControlCharacters(`ip ${add.map(quoteText).join(' ')}`);
+  if (unsupported.length === 0) return [`# ${command}`, `[${title}]`, ...lines].join('\n');
+  return `# NOT SUPPORTED by networkd, needs the unit: ${command}\n# systemd.network(5) cannot express: ${replaceControlCharacters(unsupported.join(', '))}`;
 }
 
-/** The unit that calls it at boot, before the cluster; entries that a killed Keepalived has left stay. */
+/** The systemd unit that runs the script for the static entries at boot, before the cluster starts. */
 const staticUnit = `[Unit]
 Description=Static addresses, routes and rules that Keepalived kept
 Wants=network-online.target

@@ -25,10 +25,13 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 
-/** Options of ip(8) in its order; `true` for one that has no value, and nothing for one that is not given. */
+/**
+ * Options for the `ip` command, in command line order. `true` stands for a flag without a value. Options that
+ * are undefined or false are left out.
+ */
 type IpOptions = Readonly<Record<string, NamedNumber | boolean | readonly NamedNumber[] | undefined>>;
 
-export function ipWords(options: IpOptions): string[] {
+export function toIpArguments(options: IpOptions): string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     if (value === undefined || value === false) return [];
     return value === true ? [name] : [name, ...[value].flat().map(String)];
@@ -36,32 +39,33 @@ export function ipWords(options: IpOptions): string[] {
 }
 
 /**
- * What follows the destination and the table in ip-route(8), so that the kernel gets what Keepalived gives it. Everything
- * that ip(8) would choose by itself is explicit: Keepalived's routes have the scope global, where ip takes link for a device.
- * Names of tables and the like stay names: each host looks them up.
+ * Returns the `ip route` options that create the same route as Keepalived does. Values that `ip` would choose
+ * differently are set explicitly. For example, Keepalived uses scope global where `ip` would use scope link.
+ * Names of routing tables stay names, which each host resolves.
  */
-function routeOptions(route: Route): IpOptions {
+function buildRouteOptions(route: Route): IpOptions {
   const { metrics, sourceSelector, preferredSource, preference } = route;
   return {
-    from: sourceSelector && networkWord(sourceSelector),
-    tos: hexadecimal(route.tos),
-    ...hopOptions(route),
+    from: sourceSelector && formatNetwork(sourceSelector),
+    tos: formatHexadecimal(route.tos),
+    ...buildNexthopOptions(route),
     proto: route.protocol ?? ownProtocol,
     scope: route.scope ?? 0,
-    src: preferredSource && addressWord(preferredSource),
+    src: preferredSource && formatAddress(preferredSource),
     metric: route.metric,
     realms: route.realms?.join('/'),
-    mtu: lockable(metrics.mtu),
-    advmss: lockable(metrics.advmss),
-    reordering: lockable(metrics.reordering),
-    cwnd: lockable(metrics.cwnd),
-    ssthresh: lockable(metrics.ssthresh),
-    // Without a unit it is eighths and quarters of a millisecond, as the kernel keeps them; with one ip rounds up.
-    rtt: lockable(metrics.rtt, 8),
-    rttvar: lockable(metrics.rttvar, 4),
-    // ip always locks it; and the kernel does not use one that is not locked.
+    mtu: buildMetricArguments(metrics.mtu),
+    advmss: buildMetricArguments(metrics.advmss),
+    reordering: buildMetricArguments(metrics.reordering),
+    cwnd: buildMetricArguments(metrics.cwnd),
+    ssthresh: buildMetricArguments(metrics.ssthresh),
+    // Without a unit, `ip` reads rtt in eighths and rttvar in quarters of a millisecond, as the kernel stores
+    // them. With a unit, `ip` would round up.
+    rtt: buildMetricArguments(metrics.rtt, 8),
+    rttvar: buildMetricArguments(metrics.rttvar, 4),
+    // `ip` always locks rto_min. An unlocked rto_min is left out, because the kernel ignores it.
     rto_min: metrics.rtoMin?.locked && `${metrics.rtoMin.value}ms`,
-    congctl: lockable(metrics.congctl),
+    congctl: buildMetricArguments(metrics.congctl),
     hoplimit: metrics.hoplimit,
     window: metrics.window,
     initcwnd: metrics.initcwnd,
@@ -76,55 +80,62 @@ function routeOptions(route: Route): IpOptions {
 
 export const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: 'high', 3: 'low' };
 
-function routeWords(route: Route): string[] {
+function buildRouteArguments(route: Route): string[] {
   const hops = route.nexthops.flatMap((hop) =>
-    ipWords({ nexthop: true, ...hopOptions(hop), weight: hop.weight ?? 1, realms: hop.realms?.join('/') }),
+    toIpArguments({
+      nexthop: true,
+      ...buildNexthopOptions(hop),
+      weight: hop.weight ?? 1,
+      realms: hop.realms?.join('/'),
+    }),
   );
-  return [...ipWords(routeOptions(route)), ...hops];
+  return [...toIpArguments(buildRouteOptions(route)), ...hops];
 }
 
-/** What follows `ip` to add a route, in its place among others, or to delete it. */
-export function routeCommand(route: Route, verb: Route['placement'] | 'del'): string[] {
+/** Returns the arguments of the `ip` command that adds or deletes a route. */
+export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'): string[] {
   const { family, type, destination, table, vrf } = route;
   const where = vrf === undefined ? { table } : { vrf };
   return [
-    familyOption(family),
+    toFamilyOption(family),
     'route',
     verb,
     type,
-    networkWord(destination),
-    ...ipWords(where),
-    ...routeWords(route),
+    formatNetwork(destination),
+    ...toIpArguments(where),
+    ...buildRouteArguments(route),
   ];
 }
 
-export const familyOption = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
+export const toFamilyOption = (family: Route['family']): string => (family === 'ipv6' ? '-6' : '-4');
 
-/** A route as the parameters of the kp2pcm agent. */
-export function routeParameters(route: Route): Record<string, string> {
+/** Converts a route to the parameters of ocf:kp2pcm:ip-route. */
+export function toRouteParameters(route: Route): Record<string, string> {
   const { family, type, placement, table, vrf } = route;
   return {
-    destination: networkWord(route.destination),
+    destination: formatNetwork(route.destination),
     ...(type !== 'unicast' && { type }),
     ...(family === 'ipv6' && { family }),
     ...(vrf === undefined ? table !== 254 && { table: String(table) } : { vrf }),
     ...(placement !== 'prepend' && { placement }),
-    options: joinArguments(routeWords(route)),
+    options: joinArguments(buildRouteArguments(route)),
   };
 }
 
 /**
- * A route as the parameters of ocf:heartbeat:Route; undefined where that agent would do something else.
+ * Converts a route to the parameters of ocf:heartbeat:Route. Returns undefined if that agent would not create
+ * the same route as Keepalived.
  *
- * It calls `ip route add DESTINATION dev D via G src S table T`. That is what Keepalived does with a gateway; without one
- * ip gives the route another scope. For a default route it fails where the host has one of its own, and Keepalived puts
- * its own before it (measured with resource-agents 4.12 and keepalived 2.2.7). It splits words once more, and expands them.
+ * The agent runs `ip route add DESTINATION dev D via G src S table T`. Without a gateway, that gives the
+ * route a different scope. It fails for a default route if the host already has one, whereas Keepalived puts
+ * its route in front (measured with resource-agents 4.12 and Keepalived 2.2.7). The agent also passes its
+ * parameters through the shell unquoted.
  */
-function heartbeatParameters(route: Route): Record<string, string> | undefined {
-  const { destination = '', options: _, table = '254', family, ...others } = routeParameters(route);
-  const { via, dev = '', src, ...more } = routeOptions(route);
+function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
+  const { destination = '', options: _, table = '254', family, ...others } = toRouteParameters(route);
+  const { via, dev = '', src, ...more } = buildRouteOptions(route);
   const isPlain =
-    ipWords(more).join(' ') === `proto ${ownProtocol} scope 0` &&
+    toIpArguments(more).join(' ') === `proto ${ownProtocol} scope 0` &&
     Object.keys({ ...others, ...route.metrics, ...route.nexthops }).length === 0;
   if (destination === 'default' || !via || !isPlain) return undefined;
   if (![dev, table].every((word) => /^[\w.:@-]*$/.test(String(word)))) return undefined;
@@ -138,8 +149,11 @@ function heartbeatParameters(route: Route): Record<string, string> | undefined {
   };
 }
 
-/** Options that the kernel accepts and ignores (measured with 2.2.7 on Linux 6.18). */
-function unusedOptions({ metrics, ttlPropagate, encapsulation }: Route): string[] {
+/**
+ * Lists the options of a route that the kernel accepts but ignores (measured with Keepalived 2.2.7 on Linux
+ * 6.18).
+ */
+function listIgnoredRouteOptions({ metrics, ttlPropagate, encapsulation }: Route): string[] {
   const flags = encapsulation && 'flags' in encapsulation ? (encapsulation.flags ?? 0) : 0;
   const withoutWord = Object.values(tunnelFlags).reduce((left, bit) => left & ~bit, flags);
   return [
@@ -149,21 +163,21 @@ function unusedOptions({ metrics, ttlPropagate, encapsulation }: Route): string[
   ];
 }
 
-/** What follows `ip rule add` in ip-rule(8), so that the kernel gets what Keepalived gives it. Names stay names. */
-export function ruleWords(rule: RoutingRule): string[] {
+/** Returns the arguments of `ip rule add` that create the same policy rule as Keepalived does. */
+export function buildRuleArguments(rule: RoutingRule): string[] {
   const { source, destination, fwmark, action } = rule;
-  return ipWords({
+  return toIpArguments({
     not: rule.inverted,
-    from: source?.address ? networkWord(source) : 'all',
-    to: destination?.address && networkWord(destination),
-    tos: hexadecimal(rule.tos),
-    fwmark: fwmark && markWord(fwmark, hexadecimal),
+    from: source?.address ? formatNetwork(source) : 'all',
+    to: destination?.address && formatNetwork(destination),
+    tos: formatHexadecimal(rule.tos),
+    fwmark: fwmark && formatFirewallMark(fwmark, formatHexadecimal),
     iif: rule.incomingInterface,
     oif: rule.outgoingInterface,
-    uidrange: rangeWord(rule.userIds),
+    uidrange: formatRange(rule.userIds),
     ipproto: rule.transport,
-    sport: rangeWord(rule.sourcePorts),
-    dport: rangeWord(rule.destinationPorts),
+    sport: formatRange(rule.sourcePorts),
+    dport: formatRange(rule.destinationPorts),
     tun_id: rule.tunnelId,
     priority: rule.preference,
     protocol: rule.protocol,
@@ -174,93 +188,105 @@ export function ruleWords(rule: RoutingRule): string[] {
   });
 }
 
-/** A rule as the parameters of the kp2pcm agent. */
-export function ruleParameters(rule: RoutingRule): Record<string, string> {
+/** Converts a policy rule to the parameters of ocf:kp2pcm:rule. */
+export function toRuleParameters(rule: RoutingRule): Record<string, string> {
   const { family } = rule;
-  return { rule: joinArguments(ruleWords(rule)), ...(family === 'ipv6' && { family }) };
+  return { rule: joinArguments(buildRuleArguments(rule)), ...(family === 'ipv6' && { family }) };
 }
 
-/** An address in its shortest form. */
-export function addressWord({ family, value }: IpAddress): string {
+/** Formats an IP address in its shortest form. */
+export function formatAddress({ family, value }: IpAddress): string {
   return formatIpAddress(family, value);
 }
 
-/** `default` for everything, however it is written. */
-export function networkWord({ address, family, prefixLength }: Network): string {
+/** Formats a network for the `ip` command. A network that covers all addresses becomes `default`. */
+export function formatNetwork({ address, family, prefixLength }: Network): string {
   if (!address || (prefixLength === 0 && address.value === 0n)) return 'default';
-  const text = addressWord(address);
+  const text = formatAddress(address);
   return prefixLength === bitsOf(family) ? text : `${text}/${prefixLength}`;
 }
 
-/** ip(8) reads the number of a tos as hexadecimal, whatever it looks like. */
-function hexadecimal(value: NamedNumber | undefined): string | undefined {
+/**
+ * Formats a number as hexadecimal and leaves a name unchanged. `ip` reads every numeric tos value as
+ * hexadecimal.
+ */
+function formatHexadecimal(value: NamedNumber | undefined): string | undefined {
   return typeof value === 'number' ? `0x${value.toString(16)}` : value;
 }
 
-export function markWord(
+export function formatFirewallMark(
   { value, mask }: NonNullable<RoutingRule['fwmark']>,
-  wordOf: (value: number) => string | undefined,
+  formatNumber: (value: number) => string | undefined,
 ): string {
-  return [value, ...(mask === undefined ? [] : [mask])].map(wordOf).join('/');
+  return [value, ...(mask === undefined ? [] : [mask])].map(formatNumber).join('/');
 }
 
-const rangeWord = (range: NumberRange | undefined) => range && `${range.low}-${range.high}`;
+const formatRange = (range: NumberRange | undefined) => range && `${range.low}-${range.high}`;
 
-function hopOptions({ encapsulation, gateway, device, onLink }: Nexthop): IpOptions {
-  const encap = encapsulationWords(encapsulation);
-  return { encap, via: gateway && addressWord(gateway), dev: device, onlink: onLink };
+function buildNexthopOptions({ encapsulation, gateway, device, onLink }: Nexthop): IpOptions {
+  const encap = buildEncapsulationArguments(encapsulation);
+  return { encap, via: gateway && formatAddress(gateway), dev: device, onlink: onLink };
 }
 
-/** Its value, after `lock` if the kernel may not adjust it. */
-function lockable(metric: RouteMetric<NamedNumber> | undefined, times = 1): NamedNumber[] | undefined {
+/**
+ * Returns the arguments for a route metric: its value, preceded by `lock` if the kernel must not adjust it.
+ */
+function buildMetricArguments(
+  metric: RouteMetric<NamedNumber> | undefined,
+  times = 1,
+): NamedNumber[] | undefined {
   if (!metric) return undefined;
   const { value, locked } = metric;
   return [...(locked ? ['lock'] : []), typeof value === 'number' ? value * times : value];
 }
 
 /**
- * Bits of `flags` that ip(8) has words for. Keepalived passes its number unchanged, and the kernel reads the bytes in reverse
- * order (measured with 2.2.7: `flags 1024` sets key). The other bits have no effect on the route.
+ * The tunnel flag bits for which `ip` has keywords. Keepalived passes its `flags` number unchanged, and the
+ * kernel reads the bytes in reverse order, so `flags 1024` sets `key` (measured with 2.2.7). Other bits have
+ * no effect on the route.
  */
 const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
 
-function encapsulationWords(encapsulation: Encapsulation | undefined): string[] | undefined {
+function buildEncapsulationArguments(encapsulation: Encapsulation | undefined): string[] | undefined {
   if (!encapsulation) return undefined;
   if (encapsulation.type === 'mpls') return ['mpls', encapsulation.labels.join('/')];
-  if (encapsulation.type === 'ila') return ipWords({ ila: encapsulation.locator || true });
+  if (encapsulation.type === 'ila') return toIpArguments({ ila: encapsulation.locator || true });
   const { type, id, source, destination, ttl, tos, flags = 0 } = encapsulation;
-  return ipWords({
+  return toIpArguments({
     [type]: true,
     id,
-    src: source && addressWord(source),
-    dst: destination && addressWord(destination),
+    src: source && formatAddress(source),
+    dst: destination && formatAddress(destination),
     [type === 'ip' ? 'ttl' : 'hoplimit']: ttl,
-    [type === 'ip' ? 'tos' : 'tc']: hexadecimal(tos),
+    [type === 'ip' ? 'tos' : 'tc']: formatHexadecimal(tos),
     ...Object.fromEntries(Object.entries(tunnelFlags).map(([word, bit]) => [word, (flags & bit) !== 0])),
   });
 }
 
-/** What virtual_routes and virtual_rules differ in. */
+/** The parts of the translation that differ between virtual_routes and virtual_rules. */
 interface Routing<Entry> {
-  /** Of the entries and so of the block. */
+  /** The kind of entry, which also determines the block name: virtual_routes or virtual_rules. */
   readonly kind: 'route' | 'rule';
   readonly ownAgent: string;
   readonly sentence: string;
   readonly what: string;
   readonly after: string;
   entriesOf(instance: VrrpInstance): readonly Entry[];
-  /** Two entries with the same parameters are one to the kernel. */
+  /**
+   * Returns the agent parameters for an entry. The kernel treats entries with equal parameters as the same
+   * entry.
+   */
   parametersOf(entry: Entry): Record<string, string>;
-  inWords(entry: Entry): {
+  describeEntry(entry: Entry): {
     readonly id: string;
     readonly why: string;
-    /** Those of ocf:heartbeat:Route, where that does the same. */
+    /** The parameters for ocf:heartbeat:Route, if that agent can create the same route. */
     readonly plain?: Record<string, string> | undefined;
     readonly unused?: readonly string[];
   };
 }
 
-export const virtualRoute = ruleFor<Route>({
+export const virtualRoute = createRoutingTranslation<Route>({
   kind: 'route',
   ownAgent: 'ocf:kp2pcm:ip-route',
   sentence:
@@ -268,56 +294,62 @@ export const virtualRoute = ruleFor<Route>({
   what: 'routes',
   after: 'the VIPs',
   entriesOf: ({ virtualRoutes }) => virtualRoutes,
-  parametersOf: routeParameters,
-  inWords: (route) => ({
-    id: `route-${networkWord(route.destination)}`,
-    why: `route to ${networkWord(route.destination)}`,
-    plain: heartbeatParameters(route),
-    unused: unusedOptions(route),
+  parametersOf: toRouteParameters,
+  describeEntry: (route) => ({
+    id: `route-${formatNetwork(route.destination)}`,
+    why: `route to ${formatNetwork(route.destination)}`,
+    plain: toHeartbeatRouteParameters(route),
+    unused: listIgnoredRouteOptions(route),
   }),
 });
 
-export const virtualRule = ruleFor<RoutingRule>({
+export const virtualRule = createRoutingTranslation<RoutingRule>({
   kind: 'rule',
   ownAgent: 'ocf:kp2pcm:rule',
   sentence: 'a virtual rule becomes a resource of a kp2pcm agent that adds policy rules',
   what: 'policy rules',
   after: 'the VIPs and the routes',
   entriesOf: ({ virtualRules }) => virtualRules,
-  parametersOf: ruleParameters,
-  inWords: (rule) => ({ id: `rule-${rule.preference}`, why: `policy rule ${ruleWords(rule).join(' ')}` }),
+  parametersOf: toRuleParameters,
+  describeEntry: (rule) => ({
+    id: `rule-${rule.preference}`,
+    why: `policy rule ${buildRuleArguments(rule).join(' ')}`,
+  }),
 });
 
-function ruleFor<Entry extends Route | RoutingRule>(routing: Routing<Entry>): Rule {
+function createRoutingTranslation<Entry extends Route | RoutingRule>(routing: Routing<Entry>): Rule {
   const { kind, sentence } = routing;
   return {
     name: `virtual-${kind}`,
     sentence,
     apply: (context) => [
-      ...context.groups.map((group) => inGroup(routing, group, context)),
-      withoutGroup(routing, context),
+      ...context.groups.map((group) => buildRoutingMembers(routing, group, context)),
+      reportEntriesWithoutGroup(routing, context),
     ],
   };
 }
 
-/** The entries of a group as its members, each once, in the order in which they are configured. */
-function inGroup<Entry extends Route | RoutingRule>(
-  { kind, ownAgent, after, entriesOf, parametersOf, inWords }: Routing<Entry>,
+/**
+ * Turns the routes or policy rules of a group into group members, in configuration order and without
+ * duplicates.
+ */
+function buildRoutingMembers<Entry extends Route | RoutingRule>(
+  { kind, ownAgent, after, entriesOf, parametersOf, describeEntry }: Routing<Entry>,
   { id: group, source, form }: MovingGroup,
   { ids }: RuleContext,
 ): Contribution {
   const all = new Set(membersOf(source).map(({ node }) => node));
   const entries = source.instances
-    // By node, so that names do not depend on the order in which the nodes are given.
+    // The members are sorted by node, so that resource ids do not depend on the order of the input files.
     .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
     .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
   const distinct = groupedBy(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
   const made = [...distinct.values()].map((same) => {
     const [{ entry: first }] = same;
-    const { id, why, plain, unused = [] } = inWords(first);
+    const { id, why, plain, unused = [] } = describeEntry(first);
     const nodes = [...new Set(same.map(({ node }) => node))];
     const isEverywhere = nodes.length === all.size;
-    // That agent cannot migrate.
+    // ocf:heartbeat:Route does not support live migration, so a group with migrating VIPs cannot use it.
     const isPlain = isEverywhere && plain !== undefined && form !== 'migrating';
     const from = same.map(({ entry }) => entry.from);
     const tracked = same.some(({ entry }) => entry.tracked);
@@ -327,10 +359,10 @@ function inGroup<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // One that the kernel refuses, or that cannot be removed, must not move or block the addresses. One that is tracked is
-      // added again when it is deleted; any other is not monitored.
+      // A route or rule that cannot be added or removed must not move or block the VIPs. Only a tracked entry
+      // is added again after somebody has deleted it.
       operations: createFailureIgnoringOperations('10s', tracked),
-      // However often one is deleted, the addresses stay where they are.
+      // The VIPs stay on their node, no matter how often the route or rule is deleted.
       meta: { 'migration-threshold': '0' },
       origin: createOrigin(`virtual-${kind}`, 'equivalent', why, from),
     });
@@ -363,8 +395,13 @@ function inGroup<Entry extends Route | RoutingRule>(
   };
 }
 
-/** Blocks of instances without an address, so that no group can have their entries. */
-function withoutGroup<Entry>({ kind, what }: Routing<Entry>, { cluster, groups }: RuleContext): Contribution {
+/**
+ * Asks the administrator to carry over the routes or rules of instances that do not become a resource group.
+ */
+function reportEntriesWithoutGroup<Entry>(
+  { kind, what }: Routing<Entry>,
+  { cluster, groups }: RuleContext,
+): Contribution {
   const grouped = new Set(groups.map(({ source }) => source));
   const [first, ...others] = cluster.groups
     .filter((group) => !grouped.has(group))

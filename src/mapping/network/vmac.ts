@@ -26,7 +26,7 @@ export const vmac: Rule = {
     'with --vmac macvlan, use_vmac becomes an ocf:kp2pcm:vmac resource, the first member of the group; without the option, the VIPs move to the base interface',
   apply(context) {
     const { groups, options } = context;
-    const left = groups.flatMap(linesThatLeave);
+    const left = groups.flatMap(findDroppedInterfaceLines);
     const distinct = groupedBy(left, ({ keyword, group }) => `${keyword} ${group.id}`);
     return {
       resources: groups.flatMap(({ vmacs }) => vmacs.map(buildVmac)),
@@ -37,14 +37,15 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...assignKeptVmacOutcomes(context),
-        // The rule for addresses handles an entry, and the default outcome an ipvlan.
+        // The rule `virtual-address` handles use_vmac on a single VIP, and use_ipvlan keeps its default
+        // outcome.
         ...attachOutcome(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           defaultOutcomeOf(['vrrp_instance', 'use_vmac']),
         ),
       ],
-      manualSteps: stepsFor(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
-      // The nodes usually have the same lines.
+      manualSteps: createMacChangeSteps(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
+      // Each keyword is reported once per group, because all nodes usually have the same lines.
       diagnostics: [...distinct.values()].map(([{ line, keyword, group }]) => {
         const at = line.directive.span;
         return keyword === 'use_vmac' && options.vmac !== 'macvlan'
@@ -101,11 +102,14 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
   return addDefaultParameters(resource);
 }
 
-/** The outcomes of what is kept, and of settings in global_defs for virtual MAC addresses where some are kept. */
+/**
+ * Assigns outcomes to the lines about virtual MAC interfaces that the cluster keeps, including related
+ * settings in global_defs.
+ */
 function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
   const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
   if (keeping.length === 0) return [];
-  const refresh = (lines: readonly BoundDirective[], held: readonly MovingGroup[]) => {
+  const assignRefreshOutcome = (lines: readonly BoundDirective[], held: readonly MovingGroup[]) => {
     const addresses = held.flatMap((group) => group.addresses);
     const example = addresses.find(({ address }) => address.first.address.family === 'ipv4') ?? addresses[0];
     return assignOutcome(
@@ -124,7 +128,7 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
             'equivalent',
             `${id} creates the interface with the MAC address ${mac} on the active node. The other nodes do not have the interface, whereas Keepalived kept it there for its adverts.`,
           ),
-          ...refresh(childrenNamed(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
+          ...assignRefreshOutcome(childrenNamed(directive, 'garp_extra_if', 'vmac_garp_intvl'), [group]),
         ]),
       ),
     ),
@@ -134,15 +138,18 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
         'equivalent',
         'As before, the names of the interfaces start with this prefix.',
       ),
-      ...refresh(findGlobalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'), keeping),
+      ...assignRefreshOutcome(
+        findGlobalLines(configuration, 'vrrp_garp_extra_if', 'vrrp_vmac_garp_intvl'),
+        keeping,
+      ),
     ]),
   ];
 }
 
-type Left = ReturnType<typeof linesThatLeave>[number];
+type DroppedInterfaceLine = ReturnType<typeof findDroppedInterfaceLines>[number];
 
-/** Lines that create an interface which the addresses leave. */
-function linesThatLeave(group: MovingGroup) {
+/** Finds the lines that make Keepalived create an interface that the cluster does not keep. */
+function findDroppedInterfaceLines(group: MovingGroup) {
   const leaving = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
   return group.source.instances
     .filter(({ addresses }) => addresses.some((address) => leaving.has(address)))
@@ -159,7 +166,7 @@ function linesThatLeave(group: MovingGroup) {
     .map(({ line, prefix }) => ({ line, keyword: `${prefix}${line.directive.words[0].value}`, group }));
 }
 
-function stepsFor(leaving: readonly Left[]): ManualStep[] {
+function createMacChangeSteps(leaving: readonly DroppedInterfaceLine[]): ManualStep[] {
   if (leaving.length === 0) return [];
   const held = [...new Set(leaving.map(({ group }) => group))].flatMap(({ addresses }) =>
     addresses.flatMap(({ interfaces }) => Object.values(interfaces)),

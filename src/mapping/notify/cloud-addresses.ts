@@ -7,16 +7,19 @@ import { pacemakerFindings } from '../findings.ts';
 import { isEventSupported } from '../model/moving-group.ts';
 import type { NotifyOwner } from '../model/notify-owners.ts';
 
-/** The call of a cloud's command line tool that moves an address or a route, and the agent that does it in Pacemaker. */
+/** A cloud CLI call that moves an address or a route, and the resource agent that can replace the call. */
 interface CloudCall {
   readonly call: RegExp;
-  /** Absent: resource-agents (4.16) has none. */
+  /** The name of the agent. Absent if resource-agents 4.16 has no agent for the call. */
   readonly agent?: string;
-  /** The agent's required parameters, each with the option of the call that has its value. */
+  /**
+   * Maps each required parameter of the agent to the CLI option that holds its value, or to '' if no option
+   * does.
+   */
   readonly parameters?: Readonly<Record<string, string>>;
-  /** Parameters with a value of their own. */
+  /** Additional agent parameters with constant values, written as YAML. */
   readonly fixed?: string;
-  /** What else the workaround requires. */
+  /** An extra sentence that is appended to the workaround. */
   readonly remark?: string;
 }
 
@@ -38,7 +41,7 @@ const calls: readonly CloudCall[] = [
     call: /\bec2 (?:create|replace|delete)-route\b/,
     agent: 'aws-vpc-move-ip',
     parameters: { ip: '', routing_table: '--route-table-id', interface: '' },
-    // Without it the monitor only checks the interface.
+    // Without monapi, the monitor operation checks only the local interface and does not query AWS.
     fixed: 'monapi: true',
   },
   {
@@ -91,15 +94,15 @@ const calls: readonly CloudCall[] = [
     remark: needsPorts,
   },
   { call: /\bhcloud floating-ip (?:un)?assign\b/ },
-  // The interfaces of Hetzner and DigitalOcean, as curl calls them.
+  // This pattern matches curl requests to the HTTP APIs of Hetzner and DigitalOcean.
   { call: /^(?=.*assign).*\/(?:floating|reserved)_ips\/[^\s/]+\/actions\b/s },
   { call: /\bdoctl compute (?:floating|reserved)-ip-action (?:un)?assign\b/ },
   { call: /\bgcloud\b.* instances (?:add|delete)-access-config\b/ },
 ];
 
 /**
- * The call by which a notify script moves an address of a cloud. Undefined for any other, for a call inside a script file,
- * and where kp2pcm.yaml has the agent.
+ * Finds the cloud CLI call with which a notify command moves an address. Returns undefined if kp2pcm.yaml
+ * already has the matching agent. Calls inside script files are not recognised.
  */
 export function findCloudCall(
   { argv }: Pick<NotifyScript, 'argv'>,
@@ -116,22 +119,34 @@ export function findCloudCall(
 export const cloudReason =
   'The script runs once, and nothing checks its result. If it fails, the cloud address stays on the previous node.';
 
-function wayOf({ agent, parameters = {}, fixed }: CloudCall, script: NotifyScript, owner: string): string {
+function describeCloudWorkaround(
+  { agent, parameters = {}, fixed }: CloudCall,
+  script: NotifyScript,
+  owner: string,
+): string {
   if (agent === undefined)
     return 'The package resource-agents has no agent for this call, so the script stays in use. After each failover, check which node has the address in the cloud, or write an agent that monitors it.';
-  const values = Object.entries(parameters).map(([name, option]) => `${name}: ${valueIn(script, option)}`);
+  const values = Object.entries(parameters).map(
+    ([name, option]) => `${name}: ${findOptionValue(script, option)}`,
+  );
   if (fixed) values.push(fixed);
   return `Use \`ocf:heartbeat:${agent}\`, which monitors the address in the cloud and retries after a failure. In kp2pcm.yaml, under \`services\`, add \`cloud-address: { follows: ${owner}, agent: ocf:heartbeat:${agent}, parameters: { ${values.join(', ')} } }\` with your values. Then remove these lines from the files that kp2pcm reads, and translate again.`;
 }
 
-/** The value of an option in the call, where it is a plain word. */
-function valueIn({ argv }: NotifyScript, option: string): string {
+/**
+ * Returns the value of an option in the command, or an ellipsis if the value is missing or is not a plain
+ * word.
+ */
+function findOptionValue({ argv }: NotifyScript, option: string): string {
   const words = argv.flatMap((word) => word.split(/[\s=]+/));
   const value = option === '' ? undefined : words[words.indexOf(option) + 1];
   return words.includes(option) && /^[\w.:/-]+$/.test(value ?? '') ? `${value}` : '…';
 }
 
-/** One warning and one step for each owner and agent, with all the lines. */
+/**
+ * Creates one warning and one manual step for each kind of cloud call in the notify scripts of an instance or
+ * sync group.
+ */
 export function reportCloudCalls(owner: NotifyOwner, companion: Companion | undefined): Contribution[] {
   const scripts = owner.members.flatMap(({ configured }) => configured.scripts).filter(isEventSupported);
   const byCall = groupedBy(scripts, (script) => findCloudCall(script, companion));
@@ -139,7 +154,7 @@ export function reportCloudCalls(owner: NotifyOwner, companion: Companion | unde
     if (!call) return [];
     const { agent, remark } = call;
     const [first, ...others] = own;
-    const instruction = `${cloudReason} ${wayOf(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
+    const instruction = `${cloudReason} ${describeCloudWorkaround(call, first, owner.name)}${remark ? ` ${remark}` : ''}`;
     const from = placesOf(own.map((script) => script.from));
     const finding = report(pacemakerFindings.cloudAddressByScript, {
       summary: `a notify script moves the cloud address of ${owner.name}`,

@@ -31,7 +31,7 @@ export const preemption: Rule = {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
       const stickiness = sticky ? stickinessOf(group) : 0;
-      const mixture = exact ? undefined : mixtureIn(group, sticky);
+      const mixture = exact ? undefined : explainMixedPreemption(group, sticky);
       const atStart = findMembersPreemptingAtStart(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
       const effect = sticky
@@ -50,7 +50,7 @@ export const preemption: Rule = {
             mixture?.wayOut ?? stayOrReturn,
           );
         }),
-        diagnostics: [...(mixture ? [mixture.diagnostic] : []), ...atStart.map(returnsAtStart)],
+        diagnostics: [...(mixture ? [mixture.diagnostic] : []), ...atStart.map(reportFailbackAtStart)],
       };
     });
   },
@@ -62,7 +62,7 @@ const afterStart =
 const stayOrReturn =
   'No action is needed if the VIPs may stay there. Otherwise remove nopreempt on every node, and translate again.';
 
-function returnsAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
+function reportFailbackAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnostic {
   return report(pacemakerFindings.nopreemptAfterStart, {
     summary: `nopreempt of ${configured.name} does not apply when ${node} starts, because it has state MASTER`,
     detail: afterStart,
@@ -72,8 +72,9 @@ function returnsAtStart({ configured, node }: MemberOf<VrrpInstance>): Diagnosti
 }
 
 /**
- * The number must exceed every difference of scores, weights included, and, summed over the members of the group, stay
- * below 1000000, which is INFINITY and would block `pcs resource move` (measured).
+ * Computes a stickiness that exceeds every difference between the scores of two nodes, including weights. The
+ * sum over all members of the group must stay below 1000000, which means INFINITY and would block `pcs
+ * resource move` (measured).
  */
 function stickinessOf(group: MovingGroup): number {
   const { effects } = trackingOf(group.source);
@@ -85,18 +86,21 @@ function stickinessOf(group: MovingGroup): number {
   return usual * members < 990_000 ? usual : Math.max(1, Math.floor(990_000 / members));
 }
 
-/** Where only some nodes or instances have nopreempt: what one stickiness for all of them changes, with the shortest example. */
-function mixtureIn({ source }: MovingGroup, sticky: boolean) {
-  const having = (preempts: boolean) =>
+/**
+ * Explains how the behaviour changes if only some nodes or instances have nopreempt, because Pacemaker has
+ * one stickiness for the whole group.
+ */
+function explainMixedPreemption({ source }: MovingGroup, sticky: boolean) {
+  const listInstanceNames = (preempts: boolean) =>
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
       .map(({ name }) => name);
-  const [holding, preempting] = [having(false), having(true)];
+  const [holding, preempting] = [listInstanceNames(false), listInstanceNames(true)];
   const instances = configuredIn(source);
   const { example, where, ...details } =
     holding.length + preempting.length === source.instances.length
-      ? ofInstances(source.name, holding.join(' and '), preempting.join(' and '), sticky)
-      : ofNodes(source.name, instances, sticky);
+      ? describeMixedInstances(source.name, holding.join(' and '), preempting.join(' and '), sticky)
+      : describeMixedNodes(source.name, instances, sticky);
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
   return {
     example,
@@ -106,10 +110,10 @@ function mixtureIn({ source }: MovingGroup, sticky: boolean) {
 }
 
 /**
- * A sync group takes over where all of its members would, so that one with nopreempt keeps it where it is (two daemons of
- * 2.2.7: the preferred node returned, and neither instance moved).
+ * Describes a sync group in which only some instances have nopreempt. Keepalived moves a sync group only if
+ * all members would move, so one member with nopreempt prevents the failback (observed with 2.2.7).
  */
-function ofInstances(group: string, holding: string, preempting: string, sticky: boolean) {
+function describeMixedInstances(group: string, holding: string, preempting: string, sticky: boolean) {
   const example = sticky
     ? `A sync group moves only if all of its instances do, and ${holding} never takes the VIPs back. Pacemaker does not move them back either.`
     : `Example: the preferred node returns. In Keepalived, ${holding} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
@@ -122,7 +126,7 @@ function ofInstances(group: string, holding: string, preempting: string, sticky:
   };
 }
 
-function ofNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
+function describeMixedNodes(group: string, instances: readonly VrrpInstance[], sticky: boolean) {
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
@@ -158,14 +162,21 @@ export const preemptDelay: Rule<PlacementContext> = {
   apply(context) {
     return context.groups.flatMap((group) => {
       const waits = computePreemptDelays(group);
-      const told = tellOfDelays(group, waits.length > 0, differences(group, waits, context));
-      return waits.length > 0 ? [...wait(group, waits, context), told] : [told];
+      const outcomes = reportPreemptDelays(
+        group,
+        waits.length > 0,
+        listDelayDifferences(group, waits, context),
+      );
+      return waits.length > 0 ? [...buildDelayResources(group, waits, context), outcomes] : [outcomes];
     });
   },
 };
 
-/** Nodes with the same delay and the same rules that exclude them share an agent. */
-function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Contribution[] {
+/**
+ * Creates the agents and the location rule that implement preempt_delay. Nodes share an agent if they have
+ * the same delay and the same FAULT conditions.
+ */
+function buildDelayResources(group: MovingGroup, waits: Waits, context: PlacementContext): Contribution[] {
   const { id, source } = group;
   const { cluster, ids } = context;
   const lines = configuredIn(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
@@ -173,7 +184,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
   const watching = waits.map(({ node, delayS }) => {
-    const watch = delayS > 0 ? rules.flatMap((rule) => forbidding(rule, node)).join(' ') : '';
+    const watch = delayS > 0 ? rules.flatMap((rule) => extractBanCondition(rule, node)).join(' ') : '';
     return { node, delayS, watch };
   });
   const variants = groupedBy(
@@ -182,7 +193,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
   );
   const agents = [...variants.values()].map((alike, place): Contribution => {
     const [{ node: first, delayS, watch }] = alike;
-    const says =
+    const purpose =
       delayS > 0
         ? `${attribute} is 1 for ${delayS} s after a start or FAULT, then 0`
         : `${attribute} is always 0, because these nodes have no preempt_delay`;
@@ -196,7 +207,7 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
         ...(watch !== '' && { watch }),
       },
       operations: '2s',
-      origin: createOrigin(name, 'equivalent', says, lines),
+      origin: createOrigin(name, 'equivalent', purpose, lines),
     });
     const nodes = alike.map(({ node }) => node);
     const onNodes = cloneOnNodes(
@@ -205,7 +216,8 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // Where a node leaves, the group goes before the agent does, so that no attribute of an active node is left behind.
+    // When a node leaves, the group stops before the agent, so that the node attribute of an active node is
+    // not left behind.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
   });
@@ -215,7 +227,8 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // A node that has just come has no attribute yet, and must not take the group before the agent has started there.
+    // A node that has just joined has no attribute yet. It counts as waiting until the agent has started on
+    // it.
     operation: 'ne',
     value: '0',
     origin: createOrigin(
@@ -228,16 +241,19 @@ function wait(group: MovingGroup, waits: Waits, context: PlacementContext): Cont
   return [{ constraints: [rule] }, ...agents];
 }
 
-/** When a rule excludes the node, which was FAULT: after that Keepalived's delay starts again (measured with 2.2.7). */
-function forbidding(rule: Constraint, on: string): string[] {
+/**
+ * Returns the condition under which a location rule bans the node, as attribute, comparison and value. A ban
+ * corresponds to FAULT, after which Keepalived restarts the delay (measured with 2.2.7).
+ */
+function extractBanCondition(rule: Constraint, on: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];
   if (rule.node !== undefined && rule.node !== on) return [];
   if (rule.kind === 'score-attribute') return [rule.attribute, 'eq', '-INFINITY'];
   return rule.score === '-INFINITY' ? [rule.attribute, rule.operation, rule.value] : [];
 }
 
-/** Why the translation of a group's delays is not what Keepalived does in every case. */
-function differences(group: MovingGroup, waits: Waits, { services }: RuleContext): string[] {
+/** Lists the cases in which the cluster's failback delay differs from Keepalived's preempt_delay. */
+function listDelayDifferences(group: MovingGroup, waits: Waits, { services }: RuleContext): string[] {
   if (waits.length === 0)
     return [
       'the preferred node has nopreempt, which applies to all nodes in the cluster, so there is no automatic failback and no node waits',
@@ -266,8 +282,11 @@ function differences(group: MovingGroup, waits: Waits, { services }: RuleContext
   return cases.flatMap(([isSo, words]) => (isSo ? [words] : []));
 }
 
-/** `pcs resource move` leaves a constraint in versions before 0.11 (pcs-by-version), which clear takes away. */
-function returnByHand(group: MovingGroup): string {
+/**
+ * Describes a manual failback. Before pcs 0.11, `pcs resource move` leaves a constraint behind, which `pcs
+ * resource clear` removes.
+ */
+function describeManualFailback(group: MovingGroup): string {
   const { id } = group;
   const [best] = computeNodeScores(group).sort((one, other) => other.score - one.score);
   return `No action is needed if the group may move in these cases. Otherwise set nopreempt and state BACKUP on all nodes, and translate again. You then fail back manually: \`pcs resource move ${id} ${best?.node}\`, then \`pcs resource clear ${id}\`.`;
@@ -275,7 +294,11 @@ function returnByHand(group: MovingGroup): string {
 
 const toSentence = (clause: string) => `${clause[0]?.toUpperCase()}${clause.slice(1)}.`;
 
-function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly string[]): Contribution {
+function reportPreemptDelays(
+  group: MovingGroup,
+  isWaiting: boolean,
+  reasons: readonly string[],
+): Contribution {
   const text = reasons.map(toSentence);
   const { waiting } = computeBaseScores(group);
   if (isWaiting)
@@ -284,7 +307,7 @@ function tellOfDelays(group: MovingGroup, isWaiting: boolean, reasons: readonly 
     );
   const kind = reasons.length > 0 ? 'approximate' : 'equivalent';
   const wayOut = isWaiting
-    ? returnByHand(group)
+    ? describeManualFailback(group)
     : 'No action is needed if the group should stay where it is. If it should fail back after the delay, remove nopreempt on every node, and translate again.';
   const delays = configuredIn(group.source).map(({ preemptDelayMs }) => preemptDelayMs);
   const outcomes = delays.flatMap(({ from, value }) =>

@@ -30,7 +30,7 @@ export const priority: Rule = {
           resource: group.id,
           node,
           score,
-          origin: createOrigin(name, fidelity, whyOf(group, entry), from),
+          origin: createOrigin(name, fidelity, explainScore(group, entry), from),
         };
       });
       const why =
@@ -38,8 +38,8 @@ export const priority: Rule = {
       const bans = banFromOtherNodes(group.id, group.nodes, cluster, (node) =>
         createOrigin(name, 'exact', `${node} ${why}`, lines),
       );
-      const differing = differingPriorities(group);
-      const clamps = clampLost(group);
+      const differing = reportDifferingPriorities(group);
+      const clamps = reportPriorityOutOfRange(group);
       return {
         constraints: [...preferences, ...bans],
         outcomes: assignPriorityOutcomes(group, scores, differing.length > 0, clamps.length > 0),
@@ -49,7 +49,10 @@ export const priority: Rule = {
   },
 };
 
-function whyOf({ id, following }: MovingGroup, { priority: given, score, instance }: NodeScore): string {
+function explainScore(
+  { id, following }: MovingGroup,
+  { priority: given, score, instance }: NodeScore,
+): string {
   if (following) return `the same score on all nodes, because ${id} follows a resource`;
   if (!instance) return 'this peer has no file, so its score is derived from the state of the known node';
   if (given === score) return instance.priority.from ? `priority ${given}` : `priority ${given}, the default`;
@@ -84,7 +87,7 @@ function assignPriorityOutcomes(
     const reason = `Location score ${entry?.score} of ${id} on ${node}.${owner}`;
     if (!clamps)
       return assignOutcome([from], entry?.score === entry?.priority ? 'exact' : 'equivalent', reason);
-    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${withinEnds(trackingOf(source).effects)}, and translate again.`;
+    const wayOut = `No action is needed if the node with the higher score may win. To get the same behaviour as in Keepalived, ${suggestPriorityRangeFix(trackingOf(source).effects)}, and translate again.`;
     return assignOutcome([from], 'approximate', `${reason} ${clampReason}`, wayOut);
   });
 }
@@ -97,8 +100,10 @@ const clampExample =
 
 const clampReason = `Weights can push the priority outside the range 1 to 254. Keepalived limits it to that range, so nodes can become equal. Pacemaker’s scores have no such limit. ${clampExample}`;
 
-/** Members of a sync group whose priority on some node differs from the first member's. */
-function differingPriorities(group: MovingGroup): Diagnostic[] {
+/**
+ * Warns about each member of a sync group whose priority on some node differs from that of the first member.
+ */
+function reportDifferingPriorities(group: MovingGroup): Diagnostic[] {
   const [anchor, ...others] = group.source.instances;
   return others.flatMap(({ name: instance, members }) => {
     const differing = members.find(({ node, configured }) => {
@@ -116,8 +121,11 @@ function differingPriorities(group: MovingGroup): Diagnostic[] {
   });
 }
 
-/** Keepalived stops at 1 and 254; two nodes that both could get beyond the same end would be equal there. */
-function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
+/**
+ * Warns if weights can push two nodes to the same priority limit (1 or 254). Keepalived then treats the nodes
+ * as equal, but their scores in Pacemaker still differ.
+ */
+function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] {
   const { effects } = trackingOf(source);
   const adjustments = new Map(nodes.map((node) => [node, computeWeightRange(effects, node)]));
   const ranges = membersOf(source).flatMap(({ node, configured: { priority: base, directive } }) => {
@@ -127,7 +135,7 @@ function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
       ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
       : [];
   });
-  // One node beyond an end, and another that can reach it.
+  // The limit matters only if one node can exceed it and another node can at least reach it.
   const meeting = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
     .find((there) => there.length > 1 && there.some(({ beyond }) => beyond > 0));
@@ -137,12 +145,12 @@ function clampLost({ nodes, source }: MovingGroup): Diagnostic[] {
       summary: `weights can take the priority of ${source.name} below 1 or above 254 on more than one node`,
       detail: `Keepalived limits the priority to that range, so the nodes become equal and neither takes over. Pacemaker’s scores have no such limit, so the node with the higher score takes over. ${clampExample}`,
       at: meeting[0]?.at,
-      help: withinEnds(effects),
+      help: suggestPriorityRangeFix(effects),
     }),
   ];
 }
 
-function withinEnds(effects: readonly TrackEffect[]): string {
+function suggestPriorityRangeFix(effects: readonly TrackEffect[]): string {
   return effects.some(({ kind, weight }) => kind === 'file' && weight !== 0)
     ? 'keep the values in tracked files so small that the effective priorities stay between 1 and 254'
     : 'choose priorities and weights whose sums stay between 1 and 254';
