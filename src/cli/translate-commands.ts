@@ -7,7 +7,7 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
-import { countFates, fatesInWords, groupFates } from '../emit/report-fates.ts';
+import { countOutcomes, fatesInWords, groupFates } from '../emit/report-fates.ts';
 import { checksumOf } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
 import { isNotAsWritten } from '../keepalived/not-as-written.ts';
@@ -106,7 +106,7 @@ async function runWithPlan(
 
 /** For `--strict`: returns one message that counts everything that is not translated exactly. */
 function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diagnostic[] {
-  const fates = countFates(plan);
+  const fates = countOutcomes(plan);
   const counts = [
     [fates.get('approximate') ?? 0, 'approximate'],
     [fates.get('manual') ?? 0, 'to be done manually'],

@@ -3,7 +3,7 @@ import { computeLinkTimers } from '../plan/failover-time.ts';
 import type { Constraint, Origin, Plan, Primitive, Property } from '../plan/plan.ts';
 import { formatRuleCondition, scoreOptionOf } from './cib.ts';
 import { formatReasonWithSource } from './command-words.ts';
-import { corosyncLinks } from './commands.ts';
+import { countCorosyncLinks } from './commands.ts';
 import { quoteForAnsible } from './escaped-text.ts';
 import { needsForce } from './forced-property.ts';
 import { renderHeaderComment } from './target-head.ts';
@@ -57,7 +57,7 @@ function buildRoleVariables(plan: Plan): Fields {
   const { cluster, properties, constraints, colocations, orders, fencingLevels, alerts } = plan;
   const { primitives, groups, clones } = contentsOf(plan);
   const accepted = properties.filter((property) => !needsForce(property));
-  const linkCount = Math.max(1, corosyncLinks(plan.nodes));
+  const linkCount = Math.max(1, countCorosyncLinks(plan.nodes));
   const timers = toNameValuePairs(computeLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
@@ -130,7 +130,7 @@ function addOriginComment(origin: Origin, fields: Fields): Fields {
  * node names.
  */
 function buildNodeOptions({ nodes }: Plan): Fields[] {
-  const links = corosyncLinks(nodes);
+  const links = countCorosyncLinks(nodes);
   if (links === 0) return [];
   return nodes.map(({ name, addresses, variable }) => ({
     ...(variable !== undefined && { '#': 'NAME ASSUMED' }),

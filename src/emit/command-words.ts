@@ -42,7 +42,7 @@ export function argvOf(words: readonly CommandWord[]): string[] {
  */
 export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
-export function nodeWords(nodes: readonly PlanNode[]): NodeWord {
+export function createNodeArgumentBuilder(nodes: readonly PlanNode[]): NodeWord {
   const variables = new Map(nodes.map(({ name, variable }) => [name, variable]));
   return (name, suffix = '', prefix = '') => {
     const variable = variables.get(name);
@@ -67,10 +67,10 @@ export function quoteWord(word: CommandWord): string {
 }
 
 /** True if an argument contains a literal `$`, backtick, backslash or apostrophe, which would make ShellCheck warn. */
-export function isLiteral(words: readonly CommandWord[]): boolean {
-  const literalPart = (word: CommandWord) =>
+export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolean {
+  const literalTextOf = (word: CommandWord) =>
     typeof word === 'string' ? word : (word.prefix ?? '') + word.suffix;
-  return words.some((word) => /[$`\\']/.test(literalPart(word)));
+  return words.some((word) => /[$`\\']/.test(literalTextOf(word)));
 }
 
 /** Formats a reason and its source lines as one line for a comment. */

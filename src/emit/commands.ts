@@ -15,7 +15,13 @@ import {
 import { quoteXml } from '../quote-xml.ts';
 import type { PcsDialect } from '../translation.ts';
 import { buildRuleCondition, renderPerNodeParametersXml, scoreOptionOf } from './cib.ts';
-import { argvOf, type CommandWord, type NodeWord, nodeWords, type ScriptCommand } from './command-words.ts';
+import {
+  argvOf,
+  type CommandWord,
+  createNodeArgumentBuilder,
+  type NodeWord,
+  type ScriptCommand,
+} from './command-words.ts';
 import { needsForce } from './forced-property.ts';
 import { buildFollowConstraints } from './target-head.ts';
 
@@ -61,7 +67,7 @@ function toHexadecimal(value: number): string {
  * FILE` after `pcs`.
  */
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
-  const word = nodeWords(plan.nodes);
+  const word = createNodeArgumentBuilder(plan.nodes);
   const { outermost, byId } = contentsOf(plan);
   const locations = groupConstraintsByResource(plan);
   return [
@@ -215,7 +221,7 @@ function formatOptionalClause(keyword: string, values: Values): string[] {
  * Returns the number of Corosync links, which is the smallest number of addresses that any node has. If it is 0, all
  * nodes use their names. Otherwise pcs might mix a resolved name with an address of another IP family in one link.
  */
-export function corosyncLinks(nodes: readonly PlanNode[]): number {
+export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
   return Math.min(...nodes.map(({ addresses }) => addresses.length));
 }
 
@@ -225,7 +231,7 @@ function buildLinkArguments({ addresses }: PlanNode, links: number): string[] {
 }
 
 function buildClusterSetupCommands({ cluster, nodes }: PlanBody, word: NodeWord): ScriptCommand[] {
-  const links = corosyncLinks(nodes);
+  const links = countCorosyncLinks(nodes);
   const buildNodeArguments = (count: number) =>
     nodes.flatMap((node) => [word(node.name), ...buildLinkArguments(node, count)]);
   const name = { variable: 'CLUSTER_NAME', value: cluster.name, suffix: '' };

@@ -12,7 +12,7 @@ import {
 } from '../plan/plan.ts';
 
 /** Counts the directives per outcome. Outcomes that do not occur are omitted. */
-export function countFates({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
+export function countOutcomes({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
   const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
 }
@@ -20,7 +20,7 @@ export function countFates({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind
 /** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
 export function fatesInWords(plan: Pick<Plan, 'fates'>): string {
   const total = plan.fates.length;
-  const parts = [...countFates(plan)].map(([kind, count]) => `${count} ${kind}`);
+  const parts = [...countOutcomes(plan)].map(([kind, count]) => `${count} ${kind}`);
   return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 

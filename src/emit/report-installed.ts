@@ -3,7 +3,7 @@ import { checkerUnit } from '../mapping/checker-unit.ts';
 import { contentsOf, profileOf } from '../plan/contents.ts';
 import { computeLinkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';
-import { corosyncLinks } from './commands.ts';
+import { countCorosyncLinks } from './commands.ts';
 import { listOf } from './report-instances.ts';
 
 /** For each mapping rule that may need a kp2pcm resource agent: what the agent does, and how the user can avoid it. */
@@ -118,7 +118,7 @@ export function reportInstalled(plan: Plan) {
     ownAgents: reportOwnAgents(plan),
     residents: listBackgroundProcesses(plan).join('; '),
     tokenMs: `${cluster.tokenMs}`,
-    linkTimers: Object.entries(computeLinkTimers(cluster.tokenMs, corosyncLinks(nodes)))
+    linkTimers: Object.entries(computeLinkTimers(cluster.tokenMs, countCorosyncLinks(nodes)))
       .map(formatSetting)
       .join(', '),
     pacemakerTimers: timers.map(({ name, value }) => formatSetting([name, value])).join(', '),

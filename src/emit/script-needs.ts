@@ -2,7 +2,7 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { releasesAlike } from '../../grammar/source/release.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
-import { type CommandWord, nodeWords } from './command-words.ts';
+import { type CommandWord, createNodeArgumentBuilder } from './command-words.ts';
 
 /**
  * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
@@ -41,7 +41,7 @@ const requirements: Readonly<Record<string, Requirement>> = {
  */
 const packagedAlone = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
 
-function requirementOf(agent: string): Requirement {
+function lookUpRequirement(agent: string): Requirement {
   const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
   const [, alone = 'all'] = packagedAlone.exec(agent) ?? [];
   const fencing = { debian: 'fence-agents', fedora: `fence-agents-${alone.replaceAll('_', '-')}` };
@@ -54,13 +54,13 @@ function requirementOf(agent: string): Requirement {
  * Lists the programs and packages that the given agents need, as calls of shell functions in templates/scripts/plan.sh.
  */
 export function requiredBy(agents: readonly string[]): string[][] {
-  const all = [...new Set(agents)].sort().map(requirementOf);
-  const packages = (system: 'debian' | 'fedora') =>
+  const all = [...new Set(agents)].sort().map(lookUpRequirement);
+  const listPackages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
   const calls = {
     needs_programs: all.flatMap(({ programs }) => programs),
-    needs_debian_packages: packages('debian'),
-    needs_fedora_packages: packages('fedora'),
+    needs_debian_packages: listPackages('debian'),
+    needs_fedora_packages: listPackages('fedora'),
   };
   return Object.entries(calls).flatMap(([name, words]) =>
     words.length > 0 ? [[name, ...new Set(words)]] : [],
@@ -71,13 +71,15 @@ export function requiredBy(agents: readonly string[]): string[][] {
  * Lists the node attributes and cloned services on which the placement of the groups depends, as calls of a shell
  * function in templates/scripts/plan.sh.
  */
-export function watchedBy(plan: Plan): string[][] {
+export function listPlacementDependencies(plan: Plan): string[][] {
   const { setting, clones } = contentsOf(plan);
   const attributes = plan.constraints.flatMap((rule) => {
     const agent = 'attribute' in rule ? setting.get(rule.attribute)?.at(-1) : undefined;
     if (!agent || !('attribute' in rule) || agent.agent === 'ocf:kp2pcm:preempt-delay') return [];
     const isNeeded = rule.kind === 'rule' ? rule.score === '-INFINITY' : agent.attributes['weight'] === '0';
-    return [{ name: rule.attribute, agent: agent.id, bad: badValue(rule), by: rule.resource, isNeeded }];
+    return [
+      { name: rule.attribute, agent: agent.id, bad: findUnhealthyValue(rule), by: rule.resource, isNeeded },
+    ];
   });
   const services = plan.colocations.flatMap(({ resource: by, with: other, score }) => {
     const name = clones.find(({ id }) => id === other)?.of;
@@ -97,7 +99,7 @@ export function watchedBy(plan: Plan): string[][] {
  * Returns the attribute value that counts against a node in a location rule. An agent sets either 0 and 1, or the score
  * itself.
  */
-function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
+function findUnhealthyValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
   const compared = rule.operation === 'lt' ? '0' : rule.value;
   if (rule.score === '-INFINITY' || rule.score < 0) return compared;
@@ -107,7 +109,7 @@ function badValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string 
 /**
  * Lists the groups that have a preempt_delay, each with the longest delay of any node, as calls of a shell function.
  */
-function returnDelays(plan: Plan): string[][] {
+function listFailbackDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
     const agents = (rule.kind === 'rule' && contentsOf(plan).setting.get(rule.attribute)) || [];
     const delays = agents.flatMap(({ agent, attributes }) =>
@@ -121,20 +123,20 @@ function returnDelays(plan: Plan): string[][] {
  * Lists the facts that the scripts need in addition to the pcs commands, as calls of shell functions in
  * templates/scripts/plan.sh.
  */
-export function needsOf(plan: Plan): CommandWord[][] {
+export function listPlanFacts(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = contentsOf(plan);
-  const word = nodeWords(nodes);
+  const word = createNodeArgumentBuilder(nodes);
   const alike = release && releasesAlike(release);
   const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );
   const files = [...wanted.values()].flat();
-  const unitsMadeBy = (rule: string) =>
+  const listUnitsOfRule = (rule: string) =>
     primitives.flatMap(({ agent, origin }) =>
       origin.rule === rule && agent.startsWith('systemd:') ? [agent.slice('systemd:'.length)] : [],
     );
-  const [checked, notified] = [unitsMadeBy('managed-service'), unitsMadeBy('notified-service')];
+  const [checked, notified] = [listUnitsOfRule('managed-service'), listUnitsOfRule('notified-service')];
   return [
     ...(release && alike
       ? [
@@ -153,8 +155,8 @@ export function needsOf(plan: Plan): CommandWord[][] {
       ...(group === '' ? [] : [group]),
     ]),
     ...requiredBy(primitives.map(({ agent }) => agent)),
-    ...watchedBy(plan),
-    ...returnDelays(plan),
+    ...listPlacementDependencies(plan),
+    ...listFailbackDelays(plan),
     ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),
     ...(notified.length > 0 ? [['replaces_notify_scripts', ...notified]] : []),
     ...addresses.flatMap(({ resource, leaves }) => (leaves ? [['leaves_interface', resource, leaves]] : [])),

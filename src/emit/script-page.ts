@@ -4,11 +4,16 @@ import { secondsInWords } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
-import { isLiteral, nodeWords, type ScriptCommand, wrapCommand } from './command-words.ts';
+import {
+  createNodeArgumentBuilder,
+  hasLiteralShellCharacters,
+  type ScriptCommand,
+  wrapCommand,
+} from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { wrapText } from './escaped-text.ts';
 import { explainQuorum } from './report-quorum.ts';
-import { needsOf } from './script-needs.ts';
+import { listPlanFacts } from './script-needs.ts';
 
 const width = 112;
 
@@ -17,9 +22,9 @@ const width = 112;
  */
 export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
-  const word = nodeWords(nodes);
+  const word = createNodeArgumentBuilder(nodes);
   const commands = layOutCommands(plan, pcs);
-  const needs = needsOf(plan);
+  const needs = listPlanFacts(plan);
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
@@ -40,7 +45,7 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
     clusterCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'cluster')),
     planCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(wrapCommand),
-    literal: isLiteral([...commands.flatMap(({ words }) => words), ...needs.flat()]),
+    literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** The plan-specific files to install on the nodes. Agents are excluded, because they go below the first page. */
     files: files
       .filter((file) => !isAgent(file))

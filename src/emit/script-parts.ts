@@ -145,7 +145,7 @@ const parts: readonly Part[] = [
 ];
 
 /** Returns the names of the parts that a script needs for the given plan, in order. */
-export function partsOf(plan: Plan, script: ScriptName): PartName[] {
+export function selectScriptParts(plan: Plan, script: ScriptName): PartName[] {
   return parts
     .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))
     .map(({ name }) => name);

@@ -9,7 +9,7 @@ import { embedScript, formatPart, formatSection, lastLines, type Script } from '
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
 import { buildFirstPageView, isAgent } from './script-page.ts';
-import { partsOf, type ScriptName, scriptNames } from './script-parts.ts';
+import { type ScriptName, scriptNames, selectScriptParts } from './script-parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
@@ -44,10 +44,10 @@ export function emitScripts(
     (name) => names.includes(name) || names.includes('migrate.sh'),
   );
   const laidOut = new Map<ScriptName, Script>(
-    carried.map((name) => [name, layOutScript(name, page, partsOf(plan, name))]),
+    carried.map((name) => [name, layOutScript(name, page, selectScriptParts(plan, name))]),
   );
   return names.map((name) => {
-    const parts = partsOf(plan, name);
+    const parts = selectScriptParts(plan, name);
     const more = name === 'migrate.sh' ? listSectionsOfMigrate(plan, parts, [...laidOut.values()]) : [];
     const script = laidOut.get(name) ?? layOutScript(name, page, parts, more);
     return { name, text: script.page + script.fixed, executable: true };

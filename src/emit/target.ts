@@ -8,7 +8,7 @@ import { visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
 import { cibXml } from './cib.ts';
-import { isLiteral } from './command-words.ts';
+import { hasLiteralShellCharacters } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { isCrmshText, renderCrmshConfiguration } from './crmsh.ts';
 import { renderInstallFilesScript } from './install-files.ts';
@@ -40,7 +40,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     ),
     variables: listNodeVariables(plan),
     secrets: listSecretVariables(plan),
-    literal: isLiteral(commands.flatMap(({ words }) => words)),
+    literal: hasLiteralShellCharacters(commands.flatMap(({ words }) => words)),
     planCommands: layOutCommandBlocks(commands),
   });
 }

@@ -1,4 +1,4 @@
-import { watchedBy } from '../../src/emit/script-needs.ts';
+import { listPlacementDependencies } from '../../src/emit/script-needs.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 
 /**
@@ -15,7 +15,7 @@ export function healthy(plan: Plan, node: string): string {
     '</group>',
   ]);
   // The node attributes are set so that every health check succeeds.
-  const values = watchedBy(plan).map(
+  const values = listPlacementDependencies(plan).map(
     ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>`,
   );
   const attributes = plan.nodes.flatMap(({ name }) => [`<node name="${name}">`, ...values, '</node>']);

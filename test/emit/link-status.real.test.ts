@@ -31,7 +31,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
       mkdirSync(join(world.folder, 'resource.d/heartbeat'), { recursive: true });
       world.lay('resource.d/heartbeat/IPaddr2', agent);
       const file = join(folder, 'changed.xml');
-      writeFileSync(file, machine.reachWithPcs(plan).cib);
+      writeFileSync(file, machine.buildCibWithPcs(plan).cib);
       const commands = `OCF_ROOT='${world.folder}'; disable_link_status_check '${file}'`;
       expect(world.call('migrate.sh', commands).status).toBe(0);
       return contentOfCib(machine.accept(readFileSync(file, 'utf8'))).resources as Primitive[];
@@ -44,7 +44,7 @@ describe.skipIf(!ready)('what IPaddr2 does with a link by itself', () => {
     [['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan],
     [['ocf:kp2pcm:vip'], planNodes(vrrpPair()).plan],
   ])('is turned off where the agent knows how, and for its addresses alone: %j', (agents, plan) => {
-    const before = contentOfCib(machine.reachWithPcs(plan).cib).resources as Primitive[];
+    const before = contentOfCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];
     expect(before.map(({ agent }) => agent)).toEqual(expect.arrayContaining(agents));
     expect(changedFor(plan, '<parameter name="nic">')).toEqual(before);
     expect(changedFor(plan, '<parameter name="check_link_status">')).toEqual(

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { cibXml } from '../../src/emit/cib.ts';
-import { requiredBy, watchedBy } from '../../src/emit/script-needs.ts';
+import { listPlacementDependencies, requiredBy } from '../../src/emit/script-needs.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -34,7 +34,7 @@ export class ReactingWorld extends CorosyncWorld {
     for (const name of ['on', 'boot', 'masked', 'started', 'corosync']) mkdirSync(join(this.folder, name));
     for (const node of nodes)
       for (const name of ['on', 'boot']) this.lay(`${name}/${node}-keepalived`, 'yes\n');
-    this.lay('planned', plannedLines(plan));
+    this.lay('planned', formatPlannedVips(plan));
     this.lay('planned-cib', cibXml(plan));
     const [[, ...needed] = []] = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
     for (const name of needed) {
@@ -55,7 +55,7 @@ export class ReactingWorld extends CorosyncWorld {
     this.lay('addresses', '');
     this.lay('asleep/status', 'State:\tT (stopped)\n');
     // The node attributes are set so that every health check succeeds.
-    const values = watchedBy(plan).map(
+    const values = listPlacementDependencies(plan).map(
       ([, name, , bad]) => `<attribute name="${name}" value="${bad === '0' ? 1 : 0}"/>\n`,
     );
     this.lay('attributes', values.join(''));
@@ -72,7 +72,7 @@ export class ReactingWorld extends CorosyncWorld {
   /** Replaces the scripts with those of another plan for the same nodes. */
   laySecondPlan(next: Plan): void {
     this.layScripts(next);
-    this.lay('planned-next', plannedLines(next));
+    this.lay('planned-next', formatPlannedVips(next));
     this.lay('planned-cib', cibXml(next));
   }
 
@@ -155,13 +155,13 @@ export class ReactingWorld extends CorosyncWorld {
 }
 
 /** Formats an IP address as the kernel prints it. */
-function shown(text: string): string {
+function formatLikeKernel(text: string): string {
   const address = parseIpAddress(text);
   return address ? formatIpAddress(address.family, address.value) : text;
 }
 
 /** Returns one line for each VIP, with its nodes in order of preference. VIPs of the same resource are adjacent. */
-function plannedLines({ instances, constraints }: Plan): string {
+function formatPlannedVips({ instances, constraints }: Plan): string {
   const lines = instances.flatMap(({ group, addresses }) => {
     const scores = constraints.flatMap((constraint) =>
       constraint.kind === 'prefers' && constraint.resource === group ? [constraint] : [],
@@ -170,7 +170,7 @@ function plannedLines({ instances, constraints }: Plan): string {
     const together = [...groupedBy(addresses, ({ resource }) => resource).values()].flat();
     return together.map(({ address, prefixLength, interfaces, resource }) => {
       const places = Object.entries(interfaces).map(([node, name]) => `${node}:${name}`);
-      return [shown(address), places.join(';'), prefixLength, resource, group, ...nodes].join(' ');
+      return [formatLikeKernel(address), places.join(';'), prefixLength, resource, group, ...nodes].join(' ');
     });
   });
   return `${lines.join('\n')}\n`;

@@ -25,7 +25,7 @@ const origin = (why: string, file = 'lb1.conf', line = 7): Origin => ({
   from: [place(file, line)],
 });
 
-const fate = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
+const buildOutcome = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
   ...place('lb1.conf', line),
   path,
   ...fateInWords(kind, reason, 'Do it manually, or live without it.'),
@@ -176,20 +176,20 @@ function planOf({
     manualSteps: more.manualSteps ?? [],
     secrets: [],
     fates: more.fates ?? [
-      fate('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
-      fate('not-needed', 'vrrp_instance VI_1/authentication', 'Corosync encrypts', 20),
+      buildOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
+      buildOutcome('not-needed', 'vrrp_instance VI_1/authentication', 'Corosync encrypts', 20),
     ],
   });
 }
 
-const named = (name: string, address?: string): PlanNode => ({
+const buildNode = (name: string, address?: string): PlanNode => ({
   name,
   addresses: address === undefined ? [] : [address],
   file: `${name}.conf`,
 });
 
 /** Builds a health check: a clone that sets a node attribute, and the location rules that read the attribute. */
-function trackOf(
+function buildHealthCheck(
   id: string,
   attribute: string,
   command: readonly string[],
@@ -240,7 +240,7 @@ function trackOf(
   };
 }
 
-const pairCheck = trackOf(
+const pairCheck = buildHealthCheck(
   'chk_haproxy',
   'kp_chk_haproxy',
   ['/usr/bin/killall', '-0', 'haproxy'],
@@ -267,7 +267,7 @@ const pairLink: Resource[] = [
 ];
 
 const pair = planOf({
-  nodes: [named('lb1', '192.0.2.11'), named('lb2', '192.0.2.12')],
+  nodes: [buildNode('lb1', '192.0.2.11'), buildNode('lb2', '192.0.2.12')],
   instances: [
     {
       name: 'VI_1',
@@ -303,15 +303,15 @@ const pair = planOf({
       },
     ],
     fates: [
-      fate('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
-      fate('approximate', 'vrrp_instance VI_1/preempt_delay', 'comes back at once', 15),
-      fate('manual', 'vrrp_instance VI_1/notify_master', 'the script must be moved manually', 31),
+      buildOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
+      buildOutcome('approximate', 'vrrp_instance VI_1/preempt_delay', 'comes back at once', 15),
+      buildOutcome('manual', 'vrrp_instance VI_1/notify_master', 'the script must be moved manually', 31),
     ],
   },
 });
 
 const threeNodes = planOf({
-  nodes: [named('web-1.example.net'), named('web-2.example.net'), named('db1')],
+  nodes: [buildNode('web-1.example.net'), buildNode('web-2.example.net'), buildNode('db1')],
   quorumPolicy: 'stop',
   instances: [
     {
@@ -330,7 +330,7 @@ const threeNodes = planOf({
 });
 
 const ipv6 = planOf({
-  nodes: [named('lb1', '2001:db8::11'), named('lb2', '2001:db8::12')],
+  nodes: [buildNode('lb1', '2001:db8::11'), buildNode('lb2', '2001:db8::12')],
   instances: [
     {
       name: 'VI_6',
@@ -344,7 +344,7 @@ const ipv6 = planOf({
 });
 
 const sameElsewhere = planOf({
-  nodes: [named('lb1'), named('lb2')],
+  nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     {
       name: 'VI_1',
@@ -392,7 +392,7 @@ const singleFile = planOf({
 });
 
 const activeActive = planOf({
-  nodes: [named('lb1'), named('lb2')],
+  nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     { name: 'VI_1', addresses: [{ ip: '192.0.2.50', prefix: 24 }], scores: { lb1: 150, lb2: 100 } },
     {
@@ -485,7 +485,7 @@ const serviceOf = (id: string): Resource[] => [
 
 /** A plan with one cloned service that the VIPs prefer, one that they require, and an alert program. */
 const related = planOf({
-  nodes: [named('lb1'), named('lb2')],
+  nodes: [buildNode('lb1'), buildNode('lb2')],
   instances: [
     { name: 'VI_1', addresses: [{ ip: '192.0.2.50', prefix: 24 }], scores: { lb1: 150, lb2: 100 } },
   ],
@@ -552,11 +552,11 @@ export const hostileTexts = [
 ];
 
 const hostileChecks = hostileTexts.map((text, index) =>
-  trackOf(`chk_${index}`, `kp_${index}`, ['/bin/true', text, "'"], 'VI_1', -10),
+  buildHealthCheck(`chk_${index}`, `kp_${index}`, ['/bin/true', text, "'"], 'VI_1', -10),
 );
 
 const hostile = planOf({
-  nodes: [named('lb1'), named('lb2')],
+  nodes: [buildNode('lb1'), buildNode('lb2')],
   clusterName: `it's $(a) "cluster"`,
   instances: [
     {
@@ -578,7 +578,7 @@ const hostile = planOf({
       },
     ],
     manualSteps: hostileTexts.map((text) => ({ title: text, instruction: text, when: 'before', from: [] })),
-    fates: hostileTexts.map((text) => fate('manual', `vrrp_script ${text}`, text)),
+    fates: hostileTexts.map((text) => buildOutcome('manual', `vrrp_script ${text}`, text)),
   },
 });
 

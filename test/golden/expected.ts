@@ -57,8 +57,8 @@ export async function expectedFiles(): Promise<Map<string, string>> {
     }
   }
   const names = namesIn([...runs.values()].flatMap(({ plan }) => plan ?? []));
-  expected.set('messages.txt', messages(runs, names));
-  expected.set('sentences.txt', sentences(runs, names, [...expected.values()]));
+  expected.set('messages.txt', renderMessagesFile(runs, names));
+  expected.set('sentences.txt', renderSentencesFile(runs, names, [...expected.values()]));
   return expected;
 }
 
@@ -73,7 +73,7 @@ function namesIn(plans: readonly Plan[]): ReadonlySet<string> {
 }
 
 /** Renders fixtures/messages.txt, which shows each distinct wording of a message once, in full. */
-function messages(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): string {
+function renderMessagesFile(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): string {
   const seen = new Map<string, string>();
   for (const [name, { diagnostics }] of runs)
     for (const diagnostic of diagnostics) {
@@ -89,7 +89,7 @@ function messages(runs: ReadonlyMap<string, Run>, names: ReadonlySet<string>): s
  * Renders fixtures/sentences.txt. It lists each sentence of a plan or report that no other expected file shows, under
  * the first fixture that has it.
  */
-function sentences(
+function renderSentencesFile(
   runs: ReadonlyMap<string, Run>,
   names: ReadonlySet<string>,
   others: readonly string[],

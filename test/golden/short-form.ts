@@ -50,7 +50,7 @@ function shortCommand(argv: readonly string[]): string {
 }
 
 /** Merges lines that have the same text into one line that lists all of their locations or nodes. */
-function joined(lines: readonly (readonly [string, string])[]): string[] {
+function mergeEqualLines(lines: readonly (readonly [string, string])[]): string[] {
   const places = new Map<string, Set<string>>();
   for (const [text, place] of lines) places.set(text, (places.get(text) ?? new Set()).add(place));
   return [...places].map(([text, all]) => [text, [...all].join(', ')].filter(Boolean).join('  '));
@@ -62,16 +62,16 @@ function joined(lines: readonly (readonly [string, string])[]): string[] {
  */
 function messageLines(diagnostics: readonly Diagnostic[]): string[] {
   const shown = diagnostics.filter(({ code }) => code !== 'KP303');
-  return joined(
+  return mergeEqualLines(
     shown.map(({ code, severity, at }) => [`${code} ${severity}`, at ? `${at.file}:${at.line}` : '']),
   );
 }
 
-const usualFates = ['exact', 'equivalent', 'not-needed'];
+const usualOutcomes = ['exact', 'equivalent', 'not-needed'];
 
-function fateLines({ fates }: Plan): string[] {
-  const shown = fates.filter(({ fate }) => !usualFates.includes(fate));
-  return joined(shown.map(({ fate, path, file, line }) => [`${fate} ${path}`, `${file}:${line}`]));
+function listOutcomeLines({ fates }: Plan): string[] {
+  const shown = fates.filter(({ fate }) => !usualOutcomes.includes(fate));
+  return mergeEqualLines(shown.map(({ fate, path, file, line }) => [`${fate} ${path}`, `${file}:${line}`]));
 }
 
 /**
@@ -103,10 +103,10 @@ export function shortForm(diagnostics: readonly Diagnostic[], plan: Plan | undef
   const parts = [messageLines(diagnostics)];
   if (plan)
     parts.push(
-      fateLines(plan),
+      listOutcomeLines(plan),
       [...plan.commands.map(({ argv }) => shortCommand(argv)).filter(Boolean), failoverLine(plan)],
       [
-        ...joined(
+        ...mergeEqualLines(
           (plan.scripts ?? []).map(({ path, access, user = '', node }) => [
             `${access} ${path}${user && ` as ${user}`}`,
             node,

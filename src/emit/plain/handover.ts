@@ -2,7 +2,7 @@ import { agentPath } from '../../../templates/agents/index.ts';
 import { contentsOf, primitivesIn } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { quoteText, visibleLine } from '../../shell/quote-text.ts';
-import { nodeWords } from '../command-words.ts';
+import { createNodeArgumentBuilder } from '../command-words.ts';
 import { isAgent } from '../script-page.ts';
 
 /**
@@ -20,7 +20,7 @@ const harmlessAgents =
   /^stonith:|^ocf:(?:heartbeat:ethmonitor|pacemaker:ping|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
 
 /** Lists the IDs of the resources that stay unmanaged until the cutover. */
-export function listWaitingResources(plan: Plan): string[] {
+export function listResourcesToStartAtCutover(plan: Plan): string[] {
   return contentsOf(plan)
     .outermost.filter(({ id }) => !primitivesIn(plan, id).every(({ agent }) => harmlessAgents.test(agent)))
     .map(({ id }) => id);
@@ -29,7 +29,7 @@ export function listWaitingResources(plan: Plan): string[] {
 /** Lists the systemd units that Pacemaker takes over, each with the commands that check, disable and enable it. */
 export function listUnits(plan: Plan) {
   const { outermost, locations } = contentsOf(plan);
-  const word = nodeWords(plan.nodes);
+  const word = createNodeArgumentBuilder(plan.nodes);
   return outermost.flatMap(({ id }) => {
     const banned = (locations.get(id) ?? []).flatMap((rule) => (rule.kind === 'avoids' ? [rule.node] : []));
     const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
@@ -84,7 +84,7 @@ export function hasNotifyScripts(plan: Plan): boolean {
  * Returns the commands that set the protocol of each ocf:heartbeat:Route route to 18, the number by which Keepalived
  * recognises its own routes.
  */
-export function listRouteMarks(plan: Plan): string[] {
+export function listRouteProtocolCommands(plan: Plan): string[] {
   const keywords = { device: 'dev', gateway: 'via', source: 'src', table: 'table' };
   return contentsOf(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:heartbeat:Route')
@@ -103,7 +103,7 @@ export function listRouteMarks(plan: Plan): string[] {
  * Returns the path of the systemd drop-in that restarts Corosync after a crash. Returns '' if the cluster has fencing
  * and needs no drop-in.
  */
-export function corosyncDropInOf({ cluster }: Plan): string {
+export function corosyncDropInPathOf({ cluster }: Plan): string {
   return cluster.fencing === 'none' ? '/etc/systemd/system/corosync.service.d/kp2pcm.conf' : '';
 }
 
@@ -111,7 +111,7 @@ export function corosyncDropInOf({ cluster }: Plan): string {
  * Returns the commands that remove the packet filters and files that remain on a node after the cluster is stopped in
  * maintenance mode.
  */
-export function listCleanups(plan: Plan): string[] {
+export function listCleanupCommands(plan: Plan): string[] {
   const filter = agentPath('no-accept');
   const filters = contentsOf(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:no-accept')
@@ -120,7 +120,7 @@ export function listCleanups(plan: Plan): string[] {
   const paths = new Set([
     ...installed.map(({ path }) => path),
     ...listUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),
-    corosyncDropInOf(plan),
+    corosyncDropInPathOf(plan),
   ]);
   paths.delete('');
   return [...filters, ...[...paths].map((path) => joinCommand('rm', '-f', path))];
@@ -130,7 +130,7 @@ export function listCleanups(plan: Plan): string[] {
  * Returns a warning about services with OCF agents, which the rollback cannot hand back to systemd. Returns '' if there
  * are none.
  */
-export function describeLeftRunning(plan: Plan): string {
+export function describeUnmanagedServices(plan: Plan): string {
   const ids = contentsOf(plan).services.flatMap(({ id, agent }) => (agent.startsWith('ocf:') ? [id] : []));
   if (ids.length === 0) return '';
   return `Nothing manages ${ids.join(', ')} any more. Restore the previous way of starting these services (systemd or /etc/fstab).`;

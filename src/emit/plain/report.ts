@@ -1,7 +1,7 @@
 import { contentsOf } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { hasNotifyScripts } from './handover.ts';
-import { electionSeconds, listNameArguments, plainStateDirectory } from './scripts.ts';
+import { estimateElectionSeconds, listNameArguments, plainStateDirectoryOf } from './scripts.ts';
 
 /**
  * Returns the data for the sections of MIGRATION.md about the `--plain` scripts, or null if the plan uses the full
@@ -12,11 +12,11 @@ export function reportPlainScripts(plan: Plan) {
   const nameArguments = listNameArguments(plan);
   const linkLocal = contentsOf(plan).addresses.filter(({ byInterface }) => byInterface);
   return {
-    state: plainStateDirectory(plan),
+    state: plainStateDirectoryOf(plan),
     nameArguments,
     migrateCommand: ['bash migrate.sh', ...nameArguments.map(({ name }) => name)].join(' '),
-    electionS: electionSeconds(plan),
-    rollbackS: 2 * electionSeconds(plan),
+    electionS: estimateElectionSeconds(plan),
+    rollbackS: 2 * estimateElectionSeconds(plan),
     linkLocal: linkLocal.map(({ address }) => address).join(', '),
     hasNotifyScripts: hasNotifyScripts(plan),
   };

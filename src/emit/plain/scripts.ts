@@ -3,22 +3,22 @@ import type { Plan } from '../../plan/plan.ts';
 import { visibleLine } from '../../shell/quote-text.ts';
 import type { Artefact, ArtefactName, PcsDialect } from '../../translation.ts';
 import { describeBuild, thisBuild } from '../build-identity.ts';
-import { isLiteral, nodeWords } from '../command-words.ts';
-import { corosyncLinks } from '../commands.ts';
+import { createNodeArgumentBuilder, hasLiteralShellCharacters } from '../command-words.ts';
+import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
 import { requiredBy } from '../script-needs.ts';
 import { listSecretVariables } from '../secret-variables.ts';
 import { layOutPlainCommands, wrapWords } from './commands.ts';
 import {
-  corosyncDropInOf,
-  describeLeftRunning,
+  corosyncDropInPathOf,
+  describeUnmanagedServices,
   hasNotifyScripts,
   joinCommand,
-  listCleanups,
+  listCleanupCommands,
   listNotifiers,
-  listRouteMarks,
+  listResourcesToStartAtCutover,
+  listRouteProtocolCommands,
   listUnits,
-  listWaitingResources,
 } from './handover.ts';
 
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
@@ -27,7 +27,7 @@ type ScriptName = Extract<ArtefactName, `${string}.sh`>;
  * The directory of the state files on the nodes. Its name and its layout are those of kp2pcm 0.2.0, so the full
  * migrate.sh takes over a plain cluster in the same way as one of that release (templates/scripts/earlier-releases.sh).
  */
-export function plainStateDirectory({ planId }: Plan): string {
+export function plainStateDirectoryOf({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
@@ -52,33 +52,36 @@ export function emitPlainScripts(
 
 function buildView(plan: Plan, pcs: PcsDialect) {
   const { nodes } = plan;
-  const word = nodeWords(nodes);
+  const word = createNodeArgumentBuilder(nodes);
   const commands = layOutPlainCommands(plan, pcs);
   const variables = listNameArguments(plan);
   const units = listUnits(plan);
-  const scriptSearch = searchScriptsCommand(plan, controlsKeepalived);
+  const scriptSearch = buildScriptSearchCommand(plan, controlsKeepalived);
   const vips = new Set(contentsOf(plan).addresses.map(({ address }) => address));
   return {
     sources: visibleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
-    state: plainStateDirectory(plan),
+    state: plainStateDirectoryOf(plan),
     // The full scripts use the same lock file and the same drop-in.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
-    corosyncDropIn: corosyncDropInOf(plan),
+    corosyncDropIn: corosyncDropInPathOf(plan),
     variables,
     hasAssumedNames: variables.length > 0,
     nodes: nodes.map(({ name }) => word(name)),
-    usesNames: corosyncLinks(nodes) === 0,
+    usesNames: countCorosyncLinks(nodes) === 0,
     vipLines: wrapWords([...vips], 'vips=('.length),
-    electionS: `${electionSeconds(plan)}`,
+    electionS: `${estimateElectionSeconds(plan)}`,
     programLines: wrapWords(listPrograms(plan), 'on_all type '.length),
     needsNodad: contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
     ...commands,
     hasLiteralSigns:
       units.length > 0 ||
       hasNotifyScripts(plan) ||
-      isLiteral([scriptSearch, ...commands.planCommands.flatMap(({ lines }) => lines.flat())]),
+      hasLiteralShellCharacters([
+        scriptSearch,
+        ...commands.planCommands.flatMap(({ lines }) => lines.flat()),
+      ]),
     secrets: listSecretVariables(plan).map((secret) => ({
       ...secret,
       missing: visibleLine(
@@ -86,14 +89,14 @@ function buildView(plan: Plan, pcs: PcsDialect) {
       ),
     })),
     scriptSearch,
-    questionSearch: searchScriptsCommand(plan, asksForKeepalived),
+    questionSearch: buildScriptSearchCommand(plan, asksForKeepalived),
     hasNotifyScripts: hasNotifyScripts(plan),
-    waiting: listWaitingResources(plan),
+    waiting: listResourcesToStartAtCutover(plan),
     units,
     notifiers: listNotifiers(plan),
-    routeMarks: listRouteMarks(plan),
-    cleanups: listCleanups(plan),
-    leftRunning: describeLeftRunning(plan),
+    routeMarks: listRouteProtocolCommands(plan),
+    cleanups: listCleanupCommands(plan),
+    leftRunning: describeUnmanagedServices(plan),
     files: plan.files.map(({ node, why, ...file }) => ({
       ...file,
       why: visibleLine(why),
@@ -104,7 +107,7 @@ function buildView(plan: Plan, pcs: PcsDialect) {
 }
 
 /** Returns how many seconds rollback.sh gives Keepalived to start, run its first checks and elect a MASTER. */
-export function electionSeconds({ instances }: Plan): number {
+export function estimateElectionSeconds({ instances }: Plan): number {
   const startS = 3;
   return startS + Math.ceil(Math.max(...instances.map(({ failoverMs }) => failoverMs)) / 1000);
 }
@@ -146,7 +149,7 @@ const asksForKeepalived =
   '^[^#]*((pidof|pgrep|is-active|status|killall -0|ps )[^#/]*keepalived|keepalived.pid)';
 
 /** Returns a grep command that searches the user's scripts for a pattern. Returns '' if the plan has no scripts. */
-function searchScriptsCommand({ scripts = [] }: Plan, pattern: string): string {
+function buildScriptSearchCommand({ scripts = [] }: Plan, pattern: string): string {
   const paths = new Set(scripts.map(({ path }) => path).filter((path) => path.startsWith('/')));
   return paths.size === 0 ? '' : `grep -sHnIE "${pattern}" ${joinCommand(...paths)} || true`;
 }

@@ -166,7 +166,7 @@ const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = 
   },
 };
 
-function edited(setup: Setup, random: Random): Pick<Step, 'setup' | 'edits'> {
+function applyRandomEdits(setup: Setup, random: Random): Pick<Step, 'setup' | 'edits'> {
   const next = structuredClone(setup);
   const chosen = Array.from({ length: 1 + random.below(3) }, () => random.pick(Object.keys(edits)));
   for (const name of chosen) edits[name]?.(next, random);
@@ -199,7 +199,7 @@ export function randomChain(seed: number, length: number): Step[] {
   const steps: Step[] = [{ setup: first, edits: [] }];
   while (steps.length <= length) {
     const [before, last] = [steps.at(-2), steps.at(-1) as Step];
-    let next = edited(last.setup, random);
+    let next = applyRandomEdits(last.setup, random);
     // After an interrupted run, the next step uses the same plan, the previous plan or a new one.
     if (last.killBefore !== undefined && random.isOneIn(3)) next = { setup: last.setup, edits: ['the same'] };
     else if (last.killBefore !== undefined && before && random.isOneIn(2))
@@ -215,12 +215,14 @@ export function randomChain(seed: number, length: number): Step[] {
 
 export function translateSetup({ nodes, options, ...setup }: Setup): Translation {
   return translateNodes(
-    Object.fromEntries(nodes.map((node, index) => [node, textOf({ nodes, options, ...setup }, index)])),
+    Object.fromEntries(
+      nodes.map((node, index) => [node, renderConfiguration({ nodes, options, ...setup }, index)]),
+    ),
     options,
   );
 }
 
-function textOf({ instances, checks, areTied }: Setup, node: number): string {
+function renderConfiguration({ instances, checks, areTied }: Setup, node: number): string {
   const scripts = checks.flatMap(({ name, weight, isService }) => [
     `vrrp_script ${name} {`,
     `script "${isService ? '/usr/bin/systemctl is-active nginx' : '/bin/true'}"`,

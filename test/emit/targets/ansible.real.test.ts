@@ -5,7 +5,7 @@ import { quoteForAnsible, quoteYaml } from '../../../src/emit/escaped-text.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 import { readVariables } from './ansible-variables.ts';
-import { allPlans, written } from './written-plans.ts';
+import { allPlans, renderTarget } from './written-plans.ts';
 
 const reader = `
 import json, sys, yaml
@@ -45,7 +45,7 @@ describe.skipIf(!requireTool('python3'))('PyYAML', () => {
   });
 
   it('reads in ha_cluster.yml what the tests of the variables read there', () => {
-    const files = allPlans.map(([, plan]) => written(plan, 'ha_cluster.yml'));
+    const files = allPlans.map(([, plan]) => renderTarget(plan, 'ha_cluster.yml'));
     expect(read(files)).toEqual(files.map(readVariables));
   });
 });

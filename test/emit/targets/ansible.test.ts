@@ -4,7 +4,7 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { readVariables } from './ansible-variables.ts';
 import { contentOfPlan } from './cib-content.ts';
 import { roleVariables } from './ha-cluster-role.ts';
-import { allPlans, written } from './written-plans.ts';
+import { allPlans, renderTarget } from './written-plans.ts';
 
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariables);
 
@@ -12,7 +12,7 @@ describe('ha_cluster.yml', () => {
   it.each(allPlans)(
     'has the variables that the role documents, and says what the plan says: %s',
     (_, plan) => {
-      const text = written(plan, 'ha_cluster.yml');
+      const text = renderTarget(plan, 'ha_cluster.yml');
       const variables = readVariables(text);
       expect(text.includes('NOT COMPLETE')).toBe(text.includes('LEFT OUT,'));
       validate(variables);

@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { contentOfCib, contentOfPlan } from './cib-content.ts';
-import { allPlans, written } from './written-plans.ts';
+import { allPlans, renderTarget } from './written-plans.ts';
 
 describe('cib.xml', () => {
   it.each(allPlans)('says what the plan says: %s', (_, plan) => {
-    expect(contentOfCib(written(plan, 'cib.xml'))).toEqual(contentOfPlan(plan));
+    expect(contentOfCib(renderTarget(plan, 'cib.xml'))).toEqual(contentOfPlan(plan));
   });
 });
 
 describe('configure.crm', () => {
   it('can hold every plan of the fixtures', () => {
-    for (const [name, plan] of allPlans) expect(() => written(plan, 'configure.crm'), name).not.toThrow();
+    for (const [name, plan] of allPlans)
+      expect(() => renderTarget(plan, 'configure.crm'), name).not.toThrow();
   });
 });

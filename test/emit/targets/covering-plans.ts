@@ -15,14 +15,14 @@ export function coveringPlans(plans: readonly NamedPlan[]): readonly NamedPlan[]
       resource.kind === 'primitive' ? [[name, withResources(plan, [resource])]] : [],
     ),
   );
-  const together = putTogether(cover(singles.map(candidateOf)).map(({ named }) => named));
-  const known = together.flatMap(([, plan]) => [...kindsOf(plan)]);
+  const together = mergeSingleResourcePlans(cover(singles.map(candidateOf)).map(({ named }) => named));
+  const known = together.flatMap(([, plan]) => [...listCommandKinds(plan)]);
   return [...together, ...cover(plans.map(candidateOf), known).map(({ named }) => named)];
 }
 
 const candidateOf = (named: NamedPlan) => ({
   named,
-  kinds: kindsOf(named[1]),
+  kinds: listCommandKinds(named[1]),
   length: named[1].commands.length,
 });
 
@@ -30,7 +30,7 @@ const candidateOf = (named: NamedPlan) => ({
  * Merges single-resource plans into as few plans as possible. Each agent appears once per plan, because pcs may reject
  * a second resource with the same parameters.
  */
-function putTogether(singles: readonly NamedPlan[]): NamedPlan[] {
+function mergeSingleResourcePlans(singles: readonly NamedPlan[]): NamedPlan[] {
   const made: { plan: Plan; from: Set<string>; taken: Set<string> }[] = [];
   for (const [name, plan] of singles) {
     const own = plan.resources.flatMap((resource) =>
@@ -58,7 +58,7 @@ function withResources(
  * Lists the kinds of commands in a plan's `configure` step, ignoring names and values. A kind is a sequence of
  * keywords, a parameter of an agent, or a character that needs quoting.
  */
-function kindsOf({ nodes, resources, constraints, alerts, commands }: Plan): Set<string> {
+function listCommandKinds({ nodes, resources, constraints, alerts, commands }: Plan): Set<string> {
   const names = new Set([
     ...[...resources, ...alerts].map(({ id }) => id),
     ...nodes.map(({ name }) => name),
@@ -69,7 +69,7 @@ function kindsOf({ nodes, resources, constraints, alerts, commands }: Plan): Set
   for (const { argv } of commands.filter(({ step }) => step === 'configure')) {
     const words: string[] = [];
     for (const word of argv) {
-      const shape = shapeOf(word, names);
+      const shape = generaliseArgument(word, names);
       if (shape.endsWith('=')) kinds.add(`${words.at(-1)} ${shape}`);
       // Several consecutive members or nodes count as one.
       else if (shape !== words.at(-1)) words.push(shape);
@@ -81,7 +81,7 @@ function kindsOf({ nodes, resources, constraints, alerts, commands }: Plan): Set
   return kinds;
 }
 
-function shapeOf(word: string, names: ReadonlySet<string>): string {
+function generaliseArgument(word: string, names: ReadonlySet<string>): string {
   // An XML argument is reduced to its distinct tags with their attribute names.
   if (word.startsWith('<')) return [...new Set(word.replace(/"[^"]*"/g, '').match(/<[^>]*>/g))].join('');
   const [name = ''] = word.split('=', 1);

@@ -26,7 +26,7 @@ describe.skipIf(!['crm', 'cibadmin', 'crm_verify'].every(requireTool))('crmsh', 
     fc.assert(
       fc.property(fc.array(anyText.filter(isCrmshText), { minLength: 40, maxLength: 40 }), (texts) => {
         const { value = '' } = emitTarget(planWith(texts), 'configure.crm');
-        const reached = contentOfCib(machine.reachWithCrmsh(value)).resources as readonly Primitive[];
+        const reached = contentOfCib(machine.buildCibWithCrmsh(value)).resources as readonly Primitive[];
         const kept = new Map(reached.map(({ id, attributes }) => [id, attributes['iflabel']]));
         expect(texts.map((_, index) => kept.get(`p${index}`))).toEqual(texts);
       }),

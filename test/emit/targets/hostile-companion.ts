@@ -80,7 +80,7 @@ export const places: Readonly<
 };
 
 /** Translates a sample pair with the given kp2pcm.yaml. Returns undefined if that file is rejected. */
-export function translated(companion: object): Translation | undefined {
+export function translateWithSettings(companion: object): Translation | undefined {
   const { value } = readCompanion(stringify(companion), 'kp2pcm.yaml');
   return value && translateNodes(vrrpPair(), { companion: value });
 }

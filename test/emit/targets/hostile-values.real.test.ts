@@ -11,7 +11,7 @@ import { understandText } from '../../keepalived/understand-text.ts';
 import { translateNodes } from '../../memory-tree.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { type ClusterContent, contentOfCib, contentOfPlan } from './cib-content.ts';
-import { anyText, device, places, translated } from './hostile-companion.ts';
+import { anyText, device, places, translateWithSettings } from './hostile-companion.ts';
 import { Machine } from './machine.ts';
 
 const ready =
@@ -28,7 +28,7 @@ afterAll(() => {
 /** The plan by pcs and by a CIB: both must have every value as it is. Operations have none of the author's texts. */
 function expectToArrive(plan: Plan): void {
   const wanted = valuesIn(contentOfPlan(plan));
-  expect(valuesIn(contentOfCib(machine.reachWithPcs(plan).cib))).toEqual(wanted);
+  expect(valuesIn(contentOfCib(machine.buildCibWithPcs(plan).cib))).toEqual(wanted);
   const { value: cib } = emitTarget(plan, 'cib.xml');
   expect(valuesIn(contentOfCib(machine.accept(cib ?? '')))).toEqual(wanted);
 }
@@ -53,14 +53,14 @@ describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
           const devices = Object.fromEntries(
             more.flatMap((text, index) => {
               const made = device({ username: text }, text);
-              const isTaken = translated({ fencing: { devices: { f: made } } })?.plan;
+              const isTaken = translateWithSettings({ fencing: { devices: { f: made } } })?.plan;
               return [[`f${index}`, isTaken ? made : device({ username: text })]];
             }),
           );
           for (const [index, together] of clusters(services).entries()) {
             // Once is enough for the devices, whose agents take long to answer pcs.
             const fencing = index === 0 ? { devices } : 'none';
-            const plan = translated({ fencing, services: together })?.plan;
+            const plan = translateWithSettings({ fencing, services: together })?.plan;
             if (!plan) throw new Error('what is taken without devices is not taken with them');
             expectToArrive(plan);
             expectSameByAnsible(plan);
@@ -76,7 +76,7 @@ describe.skipIf(!ready)('a text of kp2pcm.yaml', () => {
 function clusters(services: readonly object[]): Record<string, object>[] {
   const made: Record<string, object>[] = [];
   const isTaken = (together: Record<string, object>) =>
-    translated({ fencing: 'none', services: together })?.plan !== undefined;
+    translateWithSettings({ fencing: 'none', services: together })?.plan !== undefined;
   for (const [index, service] of services.entries()) {
     const added = { [`s${index}`]: service };
     if (!isTaken(added)) continue;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isCarried } from '../../../src/mapping/carried-values.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
-import { anyText, device, dummy, places, translated } from './hostile-companion.ts';
+import { anyText, device, dummy, places, translateWithSettings } from './hostile-companion.ts';
 
 function primitive(plan: Plan, id: string): Primitive {
   const found = plan.resources.find((resource) => resource.id === id);
@@ -18,7 +18,7 @@ describe('a text of kp2pcm.yaml', () => {
       fc.property(names, anyText, (name, text) => {
         const place = places[name];
         if (!place) throw new Error(name);
-        const made = translated({ fencing: 'none', services: { s: place.of(text) } });
+        const made = translateWithSettings({ fencing: 'none', services: { s: place.of(text) } });
         const value = `${place.prefix ?? ''}${text}`;
         if (!made) return;
         const [suffix, list, key] = place.at;
@@ -38,7 +38,7 @@ describe('a text of kp2pcm.yaml', () => {
   it('is refused where it would take another’s secret', () => {
     const secret = { password: { file: '/root/x' } };
     const made = (fake: string) =>
-      translated({
+      translateWithSettings({
         fencing: { devices: { f: device(secret) } },
         services: { s: { ...dummy, parameters: { fake } } },
       })?.diagnostics.filter(({ severity }) => severity === 'error');

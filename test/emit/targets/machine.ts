@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync }
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plan, PlanFile } from '../../../src/plan/plan.ts';
-import { ownConfiguration } from './own-configuration.ts';
+import { listCommandsForEmptyCluster } from './own-configuration.ts';
 
 const runCommands = readFileSync(fileURLToPath(new URL('run-commands.py', import.meta.url)), 'utf8');
 
@@ -17,7 +17,7 @@ export interface Reached {
  * Returns --force for a command that creates a systemd resource, because the fixtures' units are not installed on the
  * test machine.
  */
-function forced(words: readonly string[]): string[] {
+function forceOptionFor(words: readonly string[]): string[] {
   return words.some((word) => word.startsWith('systemd:')) ? ['--force'] : [];
 }
 
@@ -57,7 +57,7 @@ export class Machine {
     this.root = root;
     this.folder = folder;
     mkdirSync(join(root, folder), { recursive: true });
-    writeFileSync(this.outside('run-commands.py'), runCommands);
+    writeFileSync(this.pathOnHost('run-commands.py'), runCommands);
   }
 
   /** Runs a program and returns its standard output and standard error. Throws if the program fails. */
@@ -77,8 +77,8 @@ export class Machine {
   }
 
   /** Runs the plan's `configure` commands on an empty CIB, and returns the resulting CIB and the output of pcs. */
-  reachWithPcs(plan: Plan): Reached {
-    const commands = ownConfiguration(plan);
+  buildCibWithPcs(plan: Plan): Reached {
+    const commands = listCommandsForEmptyCluster(plan);
     const key = JSON.stringify([plan.nodes.map(({ name }) => name), commands]);
     const known = this.reached.get(key) ?? this.runCommands(plan, commands);
     this.reached.set(key, known);
@@ -87,26 +87,26 @@ export class Machine {
 
   private runCommands(plan: Plan, commands: readonly (readonly string[])[]): Reached {
     const file = this.emptyCib(plan.nodes);
-    const input = JSON.stringify(commands.map((argv) => [...argv, ...forced(argv)]));
-    const said = this.run(['/usr/bin/python3', this.inside('run-commands.py'), file], input);
-    return { cib: this.verified(file), said };
+    const input = JSON.stringify(commands.map((argv) => [...argv, ...forceOptionFor(argv)]));
+    const said = this.run(['/usr/bin/python3', this.pathInsideRoot('run-commands.py'), file], input);
+    return { cib: this.verifyCibFile(file), said };
   }
 
   /** Loads a crmsh configuration into an empty CIB and returns the result. */
-  reachWithCrmsh(configuration: string): string {
+  buildCibWithCrmsh(configuration: string): string {
     const file = this.emptyCib();
-    writeFileSync(this.outside('configure.crm'), configuration);
-    this.run(['crm', '-F', 'configure', 'load', 'update', this.inside('configure.crm')], '', {
+    writeFileSync(this.pathOnHost('configure.crm'), configuration);
+    this.run(['crm', '-F', 'configure', 'load', 'update', this.pathInsideRoot('configure.crm')], '', {
       CIB_file: file,
       HOME: this.folder,
     });
-    return this.verified(file);
+    return this.verifyCibFile(file);
   }
 
   /** Checks a CIB with crm_verify and returns it unchanged. Throws if Pacemaker rejects it. */
   accept(cib: string): string {
-    writeFileSync(this.outside('cib.xml'), cib);
-    this.run(['crm_verify', '--xml-file', this.inside('cib.xml')]);
+    writeFileSync(this.pathOnHost('cib.xml'), cib);
+    this.run(['crm_verify', '--xml-file', this.pathInsideRoot('cib.xml')]);
     return cib;
   }
 
@@ -114,31 +114,31 @@ export class Machine {
   private emptyCib(nodes: Plan['nodes'] = []): string {
     const known = nodes.map(({ name }, index) => `<node id="${index + 1}" uname="${name}"/>`).join('');
     const empty = this.run(['cibadmin', '--empty']).replace('<nodes/>', `<nodes>${known}</nodes>`);
-    writeFileSync(this.outside('cib.xml'), empty);
-    return this.inside('cib.xml');
+    writeFileSync(this.pathOnHost('cib.xml'), empty);
+    return this.pathInsideRoot('cib.xml');
   }
 
   /**
    * Checks a CIB file with crm_verify and returns its text. Startup fencing is turned off for the check, because
    * crm_verify would warn about each node that has no status.
    */
-  private verified(file: string): string {
+  private verifyCibFile(file: string): string {
     const text = readFileSync(join(this.root, file), 'utf8');
     const unseen = '<nvpair id="verify-startup-fencing" name="startup-fencing" value="false"/>';
     const told = text.replace(
       /<nvpair [^>]*name="stonith-enabled"[^>]*value="true"[^>]*>/,
       (own) => unseen + own,
     );
-    writeFileSync(this.outside('verify.xml'), told);
-    this.run(['crm_verify', '--xml-file', this.inside('verify.xml')]);
+    writeFileSync(this.pathOnHost('verify.xml'), told);
+    this.run(['crm_verify', '--xml-file', this.pathInsideRoot('verify.xml')]);
     return text;
   }
 
-  private inside(name: string): string {
+  private pathInsideRoot(name: string): string {
     return join(this.folder, name);
   }
 
-  private outside(name: string): string {
+  private pathOnHost(name: string): string {
     return join(this.root, this.folder, name);
   }
 }

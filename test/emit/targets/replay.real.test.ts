@@ -6,7 +6,7 @@ import { requireRoot, requireTool } from '../../require-tool.ts';
 import { contentOfCib, contentOfPlan } from './cib-content.ts';
 import { coveringPlans } from './covering-plans.ts';
 import { Machine } from './machine.ts';
-import { allPlans, written } from './written-plans.ts';
+import { allPlans, renderTarget } from './written-plans.ts';
 
 const ready =
   ['pcs', 'crm', 'cibadmin', 'crm_verify'].every(requireTool) &&
@@ -20,15 +20,17 @@ describe.skipIf(!ready)('the configuration of the plan is reached', () => {
   const plans = coveringPlans(allPlans);
 
   it.each(plans)('by the commands, run by pcs on an empty CIB: %s', (_, plan) => {
-    expect(contentOfCib(machine.reachWithPcs(plan).cib)).toEqual(contentOfPlan(plan));
+    expect(contentOfCib(machine.buildCibWithPcs(plan).cib)).toEqual(contentOfPlan(plan));
   });
 
   // That it says what the plan says needs no Pacemaker, and is held for all plans.
   it.each(plans)('by cib.xml, which crm_verify accepts: %s', (_, plan) => {
-    machine.accept(written(plan, 'cib.xml'));
+    machine.accept(renderTarget(plan, 'cib.xml'));
   });
 
   it.each(plans)('by configure.crm, loaded by crmsh: %s', (_, plan) => {
-    expect(contentOfCib(machine.reachWithCrmsh(written(plan, 'configure.crm')))).toEqual(contentOfPlan(plan));
+    expect(contentOfCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
+      contentOfPlan(plan),
+    );
   });
 });

@@ -10,7 +10,7 @@ export const allPlans: readonly (readonly [name: string, plan: Plan])[] = [
 ];
 
 /** Renders a plan in a target format. Throws if the format cannot represent the plan. */
-export function written(plan: Plan, name: Parameters<typeof emitTarget>[1]): string {
+export function renderTarget(plan: Plan, name: Parameters<typeof emitTarget>[1]): string {
   const { value } = emitTarget(plan, name);
   if (value === undefined) throw new Error(`${name} is not written`);
   return value;

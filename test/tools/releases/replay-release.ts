@@ -64,17 +64,17 @@ function waysOf(machine: Machine): Way[] {
       return value === undefined ? undefined : reach(value);
     };
   return [
-    { name: 'pcs, portable', walk: ({ plan }) => machine.reachWithPcs(plan).cib },
+    { name: 'pcs, portable', walk: ({ plan }) => machine.buildCibWithPcs(plan).cib },
     {
       name: 'pcs, its own spelling, nothing deprecated',
       walk({ own }) {
-        const { cib, said } = machine.reachWithPcs(own);
+        const { cib, said } = machine.buildCibWithPcs(own);
         const warnings = said.split('\n').filter(isOfTheCommand);
         if (warnings.length > 0) throw new Error([...new Set(warnings)].join('\n'));
         return cib;
       },
     },
-    { name: 'crmsh', walk: target('configure.crm', (text) => machine.reachWithCrmsh(text)) },
+    { name: 'crmsh', walk: target('configure.crm', (text) => machine.buildCibWithCrmsh(text)) },
     { name: 'cib.xml', walk: target('cib.xml', (text) => machine.accept(text)) },
   ];
 }
