@@ -31,7 +31,7 @@ function toCharacterReference(character: string): string {
 }
 
 /** Returns the text as an XML comment. */
-export function commentXml(text: string): string {
+export function toXmlComment(text: string): string {
   return `<!-- ${separateHyphens(text)} -->`;
 }
 

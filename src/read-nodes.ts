@@ -144,7 +144,7 @@ function dropSuggestionWithPassword(diagnostic: Diagnostic): Diagnostic {
 }
 
 /** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
-export function inOrder(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function sortAndDeduplicate(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const sorted = withoutSuperseded(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }

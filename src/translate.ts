@@ -1,7 +1,7 @@
 import { parserFindings } from '../grammar/reader/findings.ts';
 import { type Diagnostic, hasErrors } from '../grammar/source/diagnostic.ts';
-import { checksThatMoveNothing, electionGroups } from './cluster/election-groups.ts';
-import { join } from './cluster/join.ts';
+import { buildElectionGroups, reportChecksWithoutFailover } from './cluster/election-groups.ts';
+import { joinConfigurations } from './cluster/join.ts';
 import { isAccepted } from './companion/accepted.ts';
 import { completePlan } from './emit/commands.ts';
 import { draftCompanion } from './emit/companion-draft.ts';
@@ -16,10 +16,10 @@ import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
 import { checksOfStandbys } from './mapping/services/standby-checks.ts';
 import { listExistingProblems, mergeDuplicateProblems } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';
-import { inOrder, readNodes } from './read-nodes.ts';
+import { readNodes, sortAndDeduplicate } from './read-nodes.ts';
 import { reportSeveralClusters } from './survey/several-clusters.ts';
 import type { TranslateInput, Translation } from './translation.ts';
-import { asAnnounced } from './verify/deviations.ts';
+import { applyAnnouncedDeviations } from './verify/deviations.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -30,31 +30,31 @@ export function translate(input: TranslateInput): Translation {
   const { nodes, options } = input;
   const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
-  if (hasErrors(unread)) return { diagnostics: inOrder(unread), sources };
-  const cluster = join(nodes, configurations);
+  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread), sources };
+  const cluster = joinConfigurations(nodes, configurations);
   // The warning about several clusters is listed first, because most other messages follow from it.
   const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
   const ofTheCluster = [...cluster.diagnostics, ...planned.diagnostics];
   if (body && !hasErrors([...diagnostics, ...ofTheCluster])) {
-    const elections = electionGroups(cluster.value);
+    const elections = buildElectionGroups(cluster.value);
     const idle = findIneffectiveNopreemptLines(cluster.value);
     const isPlain = options.plain ?? options.earlierPlan?.plain;
     const plan = completePlan(isPlain ? { ...body, plain: true } : body, options.pcs);
     const refusals = isPlain ? reportUnsupportedByPlainScripts(plan, ofTheCluster) : [];
-    if (refusals.length > 0) return { diagnostics: inOrder(refusals), sources };
+    if (refusals.length > 0) return { diagnostics: sortAndDeduplicate(refusals), sources };
     const translation = { plan, diagnostics: ofTheCluster };
-    const inPacemaker = (group: ElectionGroup) => asAnnounced(group, translation);
+    const toPacemakerElection = (group: ElectionGroup) => applyAnnouncedDeviations(group, translation);
     const all = [
       ...diagnostics.filter(
         ({ code, at }) => code !== keepalivedFindings.nopreemptCleared.code || !at || !idle.has(lineOf(at)),
       ),
       ...ofTheCluster,
-      ...checksThatMoveNothing(cluster.value, elections, inPacemaker),
-      ...checksOfStandbys(elections, inPacemaker),
+      ...reportChecksWithoutFailover(cluster.value, elections, toPacemakerElection),
+      ...checksOfStandbys(elections, toPacemakerElection),
     ];
-    const diagnosed = [...several, ...mergeDuplicateProblems(inOrder(all))];
+    const diagnosed = [...several, ...mergeDuplicateProblems(sortAndDeduplicate(all))];
     // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.
     const faults = listExistingProblems(
       diagnosed.filter((said) => !isAccepted(said, options.companion?.accepted)),
@@ -65,7 +65,10 @@ export function translate(input: TranslateInput): Translation {
   // There is no plan, so warnings about the plan's assumptions and approximations are dropped.
   const errors = ofTheCluster.filter(isError);
   return {
-    diagnostics: [...several, ...inOrder([...diagnostics, ...atCause(errors, diagnostics)])],
+    diagnostics: [
+      ...several,
+      ...sortAndDeduplicate([...diagnostics, ...moveErrorsToCause(errors, diagnostics)]),
+    ],
     sources,
   };
 }
@@ -82,11 +85,13 @@ export interface Description extends Pick<Translation, 'diagnostics' | 'sources'
  */
 export function describeNodes(input: TranslateInput): Description {
   const { readings, unread, diagnostics, sources } = readNodes(input);
-  if (hasErrors(unread)) return { diagnostics: inOrder(unread), sources };
-  const all = inOrder(diagnostics);
+  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread), sources };
+  const all = sortAndDeduplicate(diagnostics);
   if (hasErrors(all)) return { diagnostics: all, sources };
   const described = readings.flatMap(({ configuration, ...said }) =>
-    configuration ? { configuration, diagnostics: inOrder([...said.unread, ...said.diagnostics]) } : [],
+    configuration
+      ? { configuration, diagnostics: sortAndDeduplicate([...said.unread, ...said.diagnostics]) }
+      : [],
   );
   return { document: buildConfigDocument(described), diagnostics: all, sources };
 }
@@ -95,12 +100,12 @@ export function describeNodes(input: TranslateInput): Description {
  * If a misplaced brace or block leaves no VIPs to translate, points the error "no VIPs" at that mistake. After a
  * surplus closing brace, the error is dropped.
  */
-function atCause(errors: readonly Diagnostic[], said: readonly Diagnostic[]): Diagnostic[] {
-  const isSurplus = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
-  const cause = said.find((diagnostic) => causes.has(diagnostic.code) || isSurplus(diagnostic));
+function moveErrorsToCause(errors: readonly Diagnostic[], said: readonly Diagnostic[]): Diagnostic[] {
+  const isStrayBrace = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
+  const cause = said.find((diagnostic) => causes.has(diagnostic.code) || isStrayBrace(diagnostic));
   return errors.flatMap((error) => {
     if (!cause?.at || error.code !== pacemakerFindings.noAddresses.code) return error;
-    return isSurplus(cause) ? [] : { ...error, at: cause.at };
+    return isStrayBrace(cause) ? [] : { ...error, at: cause.at };
   });
 }
 
@@ -115,10 +120,10 @@ export interface Draft extends Pick<Translation, 'diagnostics' | 'sources'> {
 /** Reads the configurations and returns a draft of kp2pcm.yaml for their cluster. */
 export function initCompanion(input: TranslateInput): Draft {
   const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
-  if (hasErrors(unread)) return { diagnostics: inOrder(unread).filter(isError), sources };
-  const cluster = join(input.nodes, configurations);
+  if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread).filter(isError), sources };
+  const cluster = joinConfigurations(input.nodes, configurations);
   // A draft does not need the warnings about the configurations, so only errors are reported.
-  const errors = inOrder([...diagnostics, ...cluster.diagnostics]).filter(isError);
+  const errors = sortAndDeduplicate([...diagnostics, ...cluster.diagnostics]).filter(isError);
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);
   return {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { diskFileTree } from '../src/cli/disk-file-tree.ts';
+import { createDiskFileTree } from '../src/cli/disk-file-tree.ts';
 import type { TranslateInput } from '../src/translation.ts';
 
 /**
@@ -52,7 +52,7 @@ function loneCase(root: string, path: string): CorpusCase {
     files: [path],
     input: {
       nodes: [{ name: 'node1', path: basename(path), named: false }],
-      files: diskFileTree({ root: join(root, dirname(path)), given: givenFiles(root, [path]) }),
+      files: createDiskFileTree({ root: join(root, dirname(path)), given: givenFiles(root, [path]) }),
       options: {},
     },
   };
@@ -71,7 +71,7 @@ function conditionalCase(root: string, path: string): CorpusCase[] {
 
 function clusterCase(root: string, folder: string, files: readonly string[]): CorpusCase {
   const nodes = files.map((path) => ({ name: basename(path, '.conf'), path: basename(path), named: true }));
-  const tree = diskFileTree({ root: join(root, folder), given: givenFiles(root, files) });
+  const tree = createDiskFileTree({ root: join(root, folder), given: givenFiles(root, files) });
   return { name: folder, files, input: { nodes, files: tree, options: {} } };
 }
 

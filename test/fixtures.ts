@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { diskFileTree, type GivenFile } from '../src/cli/disk-file-tree.ts';
+import { createDiskFileTree, type GivenFile } from '../src/cli/disk-file-tree.ts';
 import { companionName, resolveInputs } from '../src/cli/inputs.ts';
 import { parseArguments } from '../src/cli/parse-arguments.ts';
 import { runCli } from '../src/cli/run.ts';
@@ -80,7 +80,7 @@ export function translationInput({ arguments: words, folder, name }: FixtureCase
   const companion = companionIn(folder, wish);
   return {
     nodes: inputs.nodes,
-    files: diskFileTree({ root: inputs.root, given: named }),
+    files: createDiskFileTree({ root: inputs.root, given: named }),
     options: { ...options, ...(companion && { companion }) },
   };
 }

@@ -105,7 +105,7 @@ interface DiskFileTreeOptions {
 }
 
 /** Returns a file tree that reads from the disk. Each file is read only once, so that all nodes see the same text. */
-export function diskFileTree(options: DiskFileTreeOptions): FileTree {
+export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
   const { root, directories = new Map<string, string>(), trees = [], given } = options;
   const follow = createLinkResolver(directories.size > 0 ? [...directories.values()] : [root], trees);
   const locate = (path: string) => {

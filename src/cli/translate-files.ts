@@ -5,7 +5,7 @@ import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 import { translateGiven } from '../translate-given.ts';
 import type { TranslateInput, Translation } from '../translation.ts';
-import { diskFileTree, type GivenFile, listDirectory, statIfExists } from './disk-file-tree.ts';
+import { createDiskFileTree, type GivenFile, listDirectory, statIfExists } from './disk-file-tree.ts';
 import { readCompanionFile, reportUnreadYamlFiles, resolveInputs } from './inputs.ts';
 import { commandNames } from './parse-arguments.ts';
 import { type CommandResult, exitCodes, type Session } from './session.ts';
@@ -68,7 +68,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Given
   return {
     input: {
       nodes: nodes.map((node) => ({ ...node, path: applyAlias(node.path), givenAs: pathOf(node.path) })),
-      files: diskFileTree({ root, directories, trees, given }),
+      files: createDiskFileTree({ root, directories, trees, given }),
       options: { ...options, ...(earlierPlan && { earlierPlan }) },
     },
     root,

@@ -51,7 +51,7 @@ type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Def
 const groupByName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
 
 /** Builds the model of the VRRP election for each failover group of the cluster. */
-export function electionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
+export function buildElectionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
   // One resource will run a check on all nodes, so the definitions of all nodes are grouped by the name of the check.
   const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
@@ -240,7 +240,7 @@ const highestWeight = 253;
  * @param inPacemaker converts an election to Pacemaker's behaviour. A check that causes a failover under Pacemaker is
  * not reported here, because another message covers it.
  */
-export function checksThatMoveNothing(
+export function reportChecksWithoutFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,

@@ -1,5 +1,5 @@
 import { effectivePriority, usualConditions } from '../keepalived/election.ts';
-import { electionGroups } from './election-groups.ts';
+import { buildElectionGroups } from './election-groups.ts';
 import type { FailoverCluster, Member } from './failover-cluster.ts';
 
 /** Returns the priority that a member advertises while all its checks succeed. */
@@ -10,7 +10,7 @@ export type HealthyPriority = (member: Member) => number;
  * then.
  */
 export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority {
-  const entries = electionGroups(cluster).flatMap((group) =>
+  const entries = buildElectionGroups(cluster).flatMap((group) =>
     group.contenders.flatMap((contender) =>
       contender.members.map((member) => {
         const [instanceLine] = member.from;

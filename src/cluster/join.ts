@@ -19,7 +19,7 @@ import { createSeparationTest } from './host-groups.ts';
 import { checkAdverts } from './unicast-peers.ts';
 
 /** Joins the nodes' configurations into failover groups, and reports where the nodes disagree. */
-export function join(
+export function joinConfigurations(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
 ): Reported<FailoverCluster> {

@@ -69,7 +69,7 @@ export const diagnosticsFormat = 'kp2pcm.diagnostics/1';
 /** Renders all diagnostics as one JSON document, in the given order. No diagnostic is merged or left out. */
 export function renderJson(diagnostics: readonly Diagnostic[]): string {
   const counts = countSeverities(diagnostics);
-  return visibleJson({ format: diagnosticsFormat, counts, diagnostics: diagnostics.map(plainDiagnostic) });
+  return visibleJson({ format: diagnosticsFormat, counts, diagnostics: diagnostics.map(toJsonDiagnostic) });
 }
 
 export function countSeverities(diagnostics: readonly Diagnostic[]): Record<Severity, number> {
@@ -79,7 +79,7 @@ export function countSeverities(diagnostics: readonly Diagnostic[]): Record<Seve
 }
 
 /** Returns a diagnostic for JSON output, with its fields in a fixed order and without undefined fields. */
-export function plainDiagnostic(diagnostic: Diagnostic): Diagnostic {
+export function toJsonDiagnostic(diagnostic: Diagnostic): Diagnostic {
   const { code, severity, summary, detail, at, notes, help, suggestion } = diagnostic;
   return {
     code,

@@ -2,7 +2,7 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { contentsOf, listAgent, migratingAgent, primitivesIn } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
-import { usualNode } from '../verify/placement-model.ts';
+import { findPreferredNode } from '../verify/placement-model.ts';
 
 /**
  * Returns the earlier plan with its groups renamed to their names in the later plan. Like migrate.sh, this matches
@@ -61,7 +61,7 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const nodes = new Map(
     after.instances.map((instance) => {
       const formers = instance.addresses.flatMap((address) => formerOnes.get(address) ?? []);
-      return [instance, usualNode(after, instance, findMajorityHolder(instance, formers))];
+      return [instance, findPreferredNode(after, instance, findMajorityHolder(instance, formers))];
     }),
   );
   const staying: string[] = [];
@@ -75,7 +75,7 @@ export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const removed = old
     .filter(({ address }) => !kept.has(address))
     .map((member) => {
-      const node = usualNode(before, member.instance);
+      const node = findPreferredNode(before, member.instance);
       return `${formatVipName(member)} is removed${node === undefined ? '' : ` from ${node}`}`;
     });
   const stay = staying.length === 0 ? [] : [`stay where they are, without downtime: ${staying.join(' ')}`];
@@ -124,14 +124,14 @@ function findMajorityHolder({ group }: PlanInstance, formers: readonly Member[])
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
-  const votes = sorted.flatMap(({ plan, instance }) => usualNode(plan, instance) ?? []);
+  const votes = sorted.flatMap(({ plan, instance }) => findPreferredNode(plan, instance) ?? []);
   return [...groupedBy(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
 /** Describes what happens to a VIP that is in both plans. Returns undefined if nothing changes. */
 function describeVipChange(former: Member, now: Member, later: string | undefined): string | undefined {
   const name = formatVipName(now);
-  const node = usualNode(former.plan, former.instance);
+  const node = findPreferredNode(former.plan, former.instance);
   const { group } = now.instance;
   const regrouped =
     former.instance.group === group ? '' : `it now belongs to ${group} instead of ${former.instance.group}`;

@@ -1,11 +1,14 @@
 import { escapeLiteralText } from '../emit/render.ts';
 
-/** GitHub accepts comments of at most 65,536 characters; the rest is for text that a workflow adds. */
+/**
+ * The size limit for a pull request comment. GitHub accepts 65,536 characters, which leaves room for text that a
+ * workflow adds.
+ */
 export const commentCharacters = 60_000;
 
 /**
- * Quotes a text for one line of a comment on GitHub or GitLab. Both notify the user behind `@name`, also if the `@` is
- * escaped, but not if it is in a code span.
+ * Quotes a text for one line of a GitHub or GitLab comment. `@name` is put in a code span, because both services would
+ * otherwise notify that user, even if the `@` is escaped.
  */
 export function quoteForComment(text: string): string {
   const parts = text.split(/((?<![A-Za-z0-9])@[\w@./-]*\w)/);
@@ -13,7 +16,7 @@ export function quoteForComment(text: string): string {
 }
 
 /** Returns the first lines that together have at most this number of characters. */
-export function linesThatFit(lines: readonly string[], characters: number): readonly string[] {
+export function takeLinesThatFit(lines: readonly string[], characters: number): readonly string[] {
   let room = characters;
   const end = lines.findIndex((line) => {
     room -= line.length + 1;

@@ -1,6 +1,6 @@
 import type { Colours } from '../diagnostics/render-human.ts';
 import { visibleLine } from '../shell/quote-text.ts';
-import { commentCharacters, linesThatFit, quoteForComment } from './comment-text.ts';
+import { commentCharacters, quoteForComment, takeLinesThatFit } from './comment-text.ts';
 import type { ClusterComparison, TreeComparison } from './compare-trees.ts';
 import { describeCluster, type RenderOptions, renderMarkdownBody, renderText } from './render.ts';
 
@@ -61,7 +61,7 @@ function renderTable(clusters: readonly ClusterComparison[]): string {
     ];
     return `| ${cells.map((cell) => quoteForComment(visibleLine(cell))).join(' | ')} |`;
   });
-  const shown = linesThatFit(rows, tableCharacters);
+  const shown = takeLinesThatFit(rows, tableCharacters);
   const more = shown.length < rows.length ? [`| and ${rows.length - shown.length} more | | |`] : [];
   return `${['| Cluster | Directory | What changes |', '|---|---|---|', ...shown, ...more].join('\n')}\n`;
 }

@@ -1,6 +1,6 @@
 import { type Colours, noColours } from '../diagnostics/render-human.ts';
 import { visibleJson, visibleLine, visibleText } from '../shell/quote-text.ts';
-import { commentCharacters, linesThatFit, quoteForComment } from './comment-text.ts';
+import { commentCharacters, quoteForComment, takeLinesThatFit } from './comment-text.ts';
 import type { ArtefactDiff, PlanChange } from './compare-plans.ts';
 
 export interface ComparedCluster {
@@ -134,7 +134,7 @@ export function renderMarkdownBody(
 ): string {
   const { commands, artefacts } = comparison;
   const items = renderListItems(comparison, wishes, characters - reservedCharacters);
-  const listed = linesThatFit(
+  const listed = takeLinesThatFit(
     commands,
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
   );
@@ -159,7 +159,7 @@ export function renderMarkdownBody(
 function renderListItems(comparison: Comparison, wishes: RenderOptions, characters: number): string {
   const toItem = (sentence: string): string => `- ${quoteForComment(truncateSentence(sentence))}`;
   const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
-    const shown = linesThatFit(items, room);
+    const shown = takeLinesThatFit(items, room);
     return shown.length < items.length
       ? [...shown, `${indent}- and ${items.length - shown.length} more`]
       : shown;

@@ -8,7 +8,7 @@ import { attributePrefixes } from '../plan/element-ids.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
-import { PlacementModel, usualNode } from '../verify/placement-model.ts';
+import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
 import { applyLaterGroupNames, matchGroupNames } from './address-changes.ts';
 import type { PlanChange } from './compare-plans.ts';
 
@@ -201,10 +201,10 @@ function describeChangedGroups(before: Plan, after: Plan): string[] {
   const formerOnes = new Map(before.instances.map((instance) => [instance.group, instance]));
   return after.instances.flatMap((now) => {
     const former = formerOnes.get(now.group);
-    const holder = usualNode(after, now);
+    const holder = findPreferredNode(after, now);
     if (!former)
       return [`The group ${now.group} is new${holder === undefined ? '' : `, and prefers ${holder}`}.`];
-    const old = usualNode(before, former);
+    const old = findPreferredNode(before, former);
     return [
       ...(holder === old ? [] : [describeNewActiveNode(now, holder, old)]),
       ...describeChangedPriorities(now, former, holder === old ? holder : undefined),

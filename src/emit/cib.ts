@@ -10,7 +10,7 @@ import type {
   Primitive,
   Resource,
 } from '../plan/plan.ts';
-import { commentXml, quoteXml } from '../quote-xml.ts';
+import { quoteXml, toXmlComment } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { formatReasonWithSource } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
@@ -117,7 +117,7 @@ export function cibXml(plan: Plan): string {
   );
   return [
     '<?xml version="1.0" encoding="utf-8"?>',
-    commentXml(head.join('\n').trim()),
+    toXmlComment(head.join('\n').trim()),
     `<cib crm_feature_set="${featureSet}" validate-with="${schema}" epoch="1" num_updates="0" admin_epoch="0">`,
     ...indentLines([...configurationXml(plan), ...renderElement('status', {}, states)]),
     '</cib>',
@@ -141,7 +141,7 @@ export function configurationXml(plan: Plan): string[] {
   const alerting = alerts.flatMap((alert) => [renderOriginComment(alert.origin), ...renderAlertXml(alert)]);
   return renderElement('configuration', {}, [
     ...renderElement('crm_config', {}, [
-      ...properties.map(({ name, origin }) => commentXml(visibleLine(`${name}: ${origin.why}`))),
+      ...properties.map(({ name, origin }) => toXmlComment(visibleLine(`${name}: ${origin.why}`))),
       ...renderElementUnlessEmpty('cluster_property_set', renderNameValuePairsXml(options, settings), {
         id: options,
       }),
@@ -163,7 +163,7 @@ export function configurationXml(plan: Plan): string[] {
 function renderNodesXml({ nodes }: Plan): string[] {
   return nodes.flatMap(({ name, file, variable }, index) => {
     const whose = file === undefined ? 'a node that the given files only mention' : `the node of ${file}`;
-    const assumed = variable === undefined ? [] : [commentXml(visibleLine(`NAME ASSUMED: ${whose}`))];
+    const assumed = variable === undefined ? [] : [toXmlComment(visibleLine(`NAME ASSUMED: ${whose}`))];
     return [...assumed, ...renderElement('node', { id: `${index + 1}`, uname: name })];
   });
 }
@@ -291,7 +291,7 @@ type Values = Readonly<Record<string, string>>;
 
 /** Returns an XML comment that gives the reason for an element and its source lines. */
 function renderOriginComment(origin: Origin): string {
-  return commentXml(formatReasonWithSource(origin));
+  return toXmlComment(formatReasonWithSource(origin));
 }
 
 function renderElement(name: string, values: Values, inside: readonly string[] = []): string[] {

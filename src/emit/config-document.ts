@@ -1,5 +1,5 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
-import { plainDiagnostic } from '../diagnostics/render-for-programs.ts';
+import { toJsonDiagnostic } from '../diagnostics/render-for-programs.ts';
 import { type MadeInterface, macText, virtualInterfacesOf } from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
 import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
@@ -428,7 +428,7 @@ function nodeToJson({ configuration, diagnostics }: DescribedNode) {
     startupDelayMs: globals.startupDelayMs.value,
     notifyFifo: fifoToJson(globals.notifyFifo),
     vrrpNotifyFifo: fifoToJson(globals.vrrpNotifyFifo),
-    diagnostics: diagnostics.map(plainDiagnostic),
+    diagnostics: diagnostics.map(toJsonDiagnostic),
   };
 }
 

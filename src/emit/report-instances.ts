@@ -3,7 +3,7 @@ import { displayWidth } from '../diagnostics/render-human.ts';
 import { contentsOf, primitivesIn } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
-import { usualNode, usualNodes, usualRanking } from '../verify/placement-model.ts';
+import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../verify/placement-model.ts';
 
 /**
  * Returns the data for the "VRRP instances" section of the report: where each instance or sync group runs, and its
@@ -31,8 +31,8 @@ export function reportInstances(plan: Plan) {
  */
 function describePlacement(plan: Plan, instance: PlanInstance): string {
   const names = plan.nodes.map(({ name }) => name);
-  const holders = usualNodes(plan, instance);
-  const [first, ...others] = usualRanking(plan, instance);
+  const holders = findPreferredNodes(plan, instance);
+  const [first, ...others] = rankHealthyNodes(plan, instance);
   const spare = others.filter(({ node }) => !holders.includes(node));
   const never = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
   const either = names.length === 2 ? 'either node' : `one of ${listOf(holders)}`;
@@ -120,7 +120,7 @@ export function silentAddresses(plan: Plan): string {
  */
 export function clusterShape(plan: Plan): string {
   const { nodes, instances } = plan;
-  const holders = instances.map((instance) => usualNode(plan, instance));
+  const holders = instances.map((instance) => findPreferredNode(plan, instance));
   // If two nodes have equal scores, the active node cannot be predicted.
   if (holders.includes(undefined) || instances.some((instance) => instance.nodes.length < 2)) return '';
   const able = new Set(instances.flatMap((instance) => instance.nodes.map(({ node }) => node)));
@@ -214,7 +214,7 @@ function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
   const inside = drawGroupMembers(instance, plan);
   const score = instance.nodes.find((holder) => holder.node === node)?.score;
   const title = score === undefined ? '' : `${instance.group}  ${score}`;
-  const holders = usualNodes(plan, instance);
+  const holders = findPreferredNodes(plan, instance);
   if (holders.includes(node)) return [`${holders.length > 1 ? '?' : '*'} ${title}`, ...inside];
   return [title && `  ${title}`, ...inside.map(() => '')];
 }

@@ -10,7 +10,7 @@ import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Artefact } from '../translation.ts';
-import { usualNode } from '../verify/placement-model.ts';
+import { findPreferredNode } from '../verify/placement-model.ts';
 import { reportPlainScripts } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { reportChecks } from './report-checks.ts';
@@ -104,7 +104,7 @@ function nodeToRunOn(plan: Plan): string {
   const { nodes, instances } = plan;
   const held = (name: string) =>
     instances.reduce(
-      (sum, instance) => sum + (usualNode(plan, instance) === name ? instance.addresses.length : 0),
+      (sum, instance) => sum + (findPreferredNode(plan, instance) === name ? instance.addresses.length : 0),
       0,
     );
   const [first] = [...nodes].sort((one, other) => held(other.name) - held(one.name));

@@ -9,25 +9,25 @@ export function renderSurvey(survey: Survey, format: string | undefined): string
   return format === 'markdown' ? renderAsMarkdown(survey) : renderAsText(survey);
 }
 
-function count(number: number, noun: string): string {
+function formatCount(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-function summarize({ clusters, skipped }: Survey): string {
-  const withStatus = (wanted: SurveyedCluster['status']) =>
+function summarizeSurvey({ clusters, skipped }: Survey): string {
+  const filterByStatus = (wanted: SurveyedCluster['status']) =>
     clusters.filter(({ status }) => status === wanted);
   const countHosts = (some: readonly SurveyedCluster[]): number => some.flatMap(({ nodes }) => nodes).length;
   const others = [
-    [withStatus('probable').length, 'probable cluster', ''],
-    [countHosts(withStatus('ambiguous')), 'host', ' with an ambiguous cluster'],
-    [withStatus('no-partner').length, 'host', ' without a partner'],
+    [filterByStatus('probable').length, 'probable cluster', ''],
+    [countHosts(filterByStatus('ambiguous')), 'host', ' with an ambiguous cluster'],
+    [filterByStatus('no-partner').length, 'host', ' without a partner'],
     [skipped.length, 'skipped host', ''],
   ] as const;
   const parts = [
-    count(withStatus('found').length, 'cluster'),
-    ...others.flatMap(([number, noun, rest]) => (number > 0 ? count(number, noun) + rest : [])),
+    formatCount(filterByStatus('found').length, 'cluster'),
+    ...others.flatMap(([number, noun, rest]) => (number > 0 ? formatCount(number, noun) + rest : [])),
   ];
-  return `${count(countHosts(clusters) + skipped.length, 'host')}: ${parts.join(', ')}.`;
+  return `${formatCount(countHosts(clusters) + skipped.length, 'host')}: ${parts.join(', ')}.`;
 }
 
 function labelCluster({ name, status }: SurveyedCluster): string {
@@ -54,7 +54,7 @@ function renderAsText(survey: Survey): string {
   const heads = ['CLUSTER', 'NODES', 'VIPS', 'PROBLEMS', 'MANUAL STEPS', 'KP2PCM AGENTS'];
   const skipped = survey.skipped.map(({ name, path, reason }) => `  ${name} (${path}): ${reason}`);
   const blocks = [
-    [summarize(survey)],
+    [summarizeSurvey(survey)],
     rows.length > 0 ? alignColumns([heads, ...rows]) : [],
     ...survey.clusters.map(listDetails),
     skipped.length > 0 ? ['Skipped hosts:', ...skipped] : [],
@@ -108,7 +108,7 @@ function renderAsMarkdown(survey: Survey): string {
     ({ name, path, reason }) => `- ${quote(`${name} (${path}): ${reason}`)}\n`,
   );
   return [
-    `${summarize(survey)}\n`,
+    `${summarizeSurvey(survey)}\n`,
     ...(rows.length > 0 ? [table.join('')] : []),
     ...(skipped.length > 0 ? ['Skipped hosts:\n', skipped.join('')] : []),
   ].join('\n');

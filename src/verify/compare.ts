@@ -11,7 +11,7 @@ import {
 } from '../keepalived/election.ts';
 import { contentsOf, servicesOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
-import { announcedDeviations, type Deviation, instanceOf } from './deviations.ts';
+import { type Deviation, findAnnouncedDeviations, findPlanInstance } from './deviations.ts';
 import { keepPossibleEvents, listSubsets, type Scenario } from './scenarios.ts';
 
 /** The nodes on which Pacemaker runs a resource group. */
@@ -50,7 +50,7 @@ export interface Scheduler {
  * Returns the live nodes that hold the VIPs. Without quorum, Pacemaker cannot fence a dead node and still lists it as
  * active, so such nodes are removed.
  */
-export function holdersOf({ nodes }: Placement, { away }: Conditions): string[] {
+export function listLiveHolders({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
@@ -60,7 +60,7 @@ export function placementKey({ nodes, whole, lacksService }: Placement): string 
 }
 
 /** Parses the placement of each group from the final cluster status in the output of crm_simulate. */
-export function placementsIn(output: string, plan: Plan): Map<string, Placement> {
+export function parsePlacements(output: string, plan: Plan): Map<string, Placement> {
   const heading = output.search(/^Revised cluster status:/im);
   if (heading < 0) throw new Error(`crm_simulate did not print the result:\n${output}`);
   const places = parseStartedResources(output.slice(heading));
@@ -165,7 +165,7 @@ export class GroupHistory {
    * @param early where Pacemaker ran the group until all checks of a newly started node had reported
    * @returns the divergence, if the deviations assumed so far do not explain this step
    */
-  step(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
+  compareStep(conditions: Conditions, placement: Placement, early?: Placement): Divergence | undefined {
     const { before } = this;
     const index = this.seen.push({ conditions, placement, ...(early && { start: { before, early } }) }) - 1;
     const election = applyDeviations(this.group, this.explanation);
@@ -323,9 +323,13 @@ export class Comparison {
     const { plan, elections } = subject;
     const following = new Set(plan.followed?.map(({ group }) => group));
     this.groups = plan.instances.flatMap((instance) => {
-      const election = elections.find((group) => instanceOf(group, plan) === instance);
+      const election = elections.find((group) => findPlanInstance(group, plan) === instance);
       if (!election || following.has(instance.group)) return [];
-      return { election, id: instance.group, deviations: announcedDeviations(election, instance, subject) };
+      return {
+        election,
+        id: instance.group,
+        deviations: findAnnouncedDeviations(election, instance, subject),
+      };
     });
   }
 
@@ -333,7 +337,7 @@ export class Comparison {
    * Simulates the scenarios in parallel, and records each kind of difference with its shortest scenario.
    * @param progress called after each scenario
    */
-  async playAll(
+  async runScenarios(
     scenarios: Iterable<Scenario>,
     jobs: number,
     progress: (played: number) => void = () => {},
@@ -374,7 +378,7 @@ export class Comparison {
     const histories = this.groups.map((group) => new GroupHistory(group));
     const compare = (state: PacemakerState, events: Scenario) => {
       for (const history of histories.filter(({ continues }) => continues)) {
-        const divergence = this.step(history, state);
+        const divergence = this.compareStep(history, state);
         if (divergence) recordDifference(differences, history.group, divergence, events);
       }
     };
@@ -393,7 +397,7 @@ export class Comparison {
    * Simulates node failures until the cluster loses quorum. Does nothing for two nodes, or if the quorum policy is
    * `ignore`.
    */
-  async playMinority(): Promise<void> {
+  async runQuorumLossScenario(): Promise<void> {
     const { nodes, cluster } = this.subject.plan;
     if (cluster.quorumPolicy === 'ignore' || nodes.length < 3) return;
     const scenario = nodes
@@ -402,7 +406,7 @@ export class Comparison {
     const histories = this.groups.map((group) => new GroupHistory(group));
     let state = await this.scheduler.start();
     for (const [index, event] of scenario.entries()) {
-      for (const history of histories) this.step(history, state);
+      for (const history of histories) this.compareStep(history, state);
       const quorate = index < scenario.length - 1;
       state = await this.scheduler.next(state, event, { quorate });
     }
@@ -411,21 +415,21 @@ export class Comparison {
       const placement = state.placements.get(history.group.id);
       const expected = history.listExpectedHolders(state.conditions);
       if (!placement) continue;
-      const found = { ...placement, nodes: holdersOf(placement, state.conditions) };
+      const found = { ...placement, nodes: listLiveHolders(placement, state.conditions) };
       if (expected.some((holders) => holders.join() === found.nodes.join())) continue;
       const divergence = { expected, found, isEarly: false, announcedBy: [] };
       recordDifference(this.found, history.group, { ...divergence, before: history.before }, scenario, true);
     }
   }
 
-  private step(
+  private compareStep(
     history: GroupHistory,
     { conditions, placements, early }: PacemakerState,
   ): Divergence | undefined {
     const placement = placements.get(history.group.id);
     if (!placement) throw new Error(`the scheduler reports nothing about ${history.group.id}`);
     this.compared++;
-    return history.step(conditions, placement, early?.get(history.group.id));
+    return history.compareStep(conditions, placement, early?.get(history.group.id));
   }
 
   /** Shortens a scenario by removing one event at a time, as long as the difference still occurs. */

@@ -43,37 +43,40 @@ type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => Elec
 /** For each message code, the change to Keepalived's election that models the announced difference. */
 const changes: Readonly<Record<string, Change>> = {
   // Stickiness applies to all nodes alike, so preemption cannot differ between nodes.
-  KP304: (group, { preempts }) => withMembers(group, () => ({ preempts })),
+  KP304: (group, { preempts }) => overrideMemberSettings(group, () => ({ preempts })),
   // A node that starts does not take over the VIPs.
-  KP314: (group) => withMembers(group, () => ({ takesAtStart: false })),
-  KP205: (group) => withMembers(group, () => ({ takesAtStart: false })),
+  KP314: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
+  KP205: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
-  KP420: completeEverywhere,
-  KP354: countedByServices,
+  KP420: addMissingInstances,
+  KP354: replaceChecksWithServices,
   // A check for a service that runs with another group succeeds only on the node of that group.
   KP356: (group) =>
     withTracked(group, (tracked) =>
       tracked.map((object) =>
-        object.asks === undefined || object.stopped ? object : { ...object, stopped: elsewhere(object.asks) },
+        object.asks === undefined || object.stopped
+          ? object
+          : { ...object, stopped: createStoppedService(object.asks) },
       ),
     ),
   // A sync group follows the preference of its first instance.
-  KP306: (group) => withMembers(group, ({ members: [first] }) => preferenceOf(first)),
-  KP421: (group) => withMembers(group, (contender) => ({ tracked: trackedByAny(contender) })),
-  KP211: tiedEverywhere,
-  KP203: (group) => withMembers(group, () => ({ virtualRouterId: 0 })),
-  KP204: (group) => withMembers(group, () => ({ advertised: [] })),
-  KP214: (group) => withMembers(group, () => ({ version: 3 })),
+  KP306: (group) => overrideMemberSettings(group, ({ members: [first] }) => preferenceOf(first)),
+  KP421: (group) =>
+    overrideMemberSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),
+  KP211: joinSyncGroupOnAllNodes,
+  KP203: (group) => overrideMemberSettings(group, () => ({ virtualRouterId: 0 })),
+  KP204: (group) => overrideMemberSettings(group, () => ({ advertised: [] })),
+  KP214: (group) => overrideMemberSettings(group, () => ({ version: 3 })),
   KP382: (group) =>
     withTracked(group, (tracked) =>
       tracked.flatMap(({ inPacemaker, ...object }) =>
         inPacemaker === 'success' ? [] : { ...object, weight: inPacemaker ?? object.weight },
       ),
     ),
-  KP208: (group) => withMembers(group, () => ({ advertIntervalMs: 1000 })),
+  KP208: (group) => overrideMemberSettings(group, () => ({ advertIntervalMs: 1000 })),
 };
 
-const elsewhere = (unit: string) =>
+const createStoppedService = (unit: string) =>
   ({ unit, state: 'backup', isOwn: false, isGuess: false, isNoticedFirst: false, by: [] }) as const;
 
 interface Announcements {
@@ -82,12 +85,12 @@ interface Announcements {
 }
 
 /** Returns the deviations that the messages of the translation announce for a group. */
-export function announcedDeviations(
+export function findAnnouncedDeviations(
   group: ElectionGroup,
   instance: PlanInstance,
   { plan, diagnostics }: Announcements,
 ): Deviation[] {
-  const own = new Set(linesOf(group).map(lineOf));
+  const own = new Set(listElectionLines(group).map(lineOf));
   return Object.entries(changes).flatMap(([code, change]): Deviation[] => {
     const lines = diagnostics
       .filter((diagnostic) => diagnostic.code === code)
@@ -96,31 +99,42 @@ export function announcedDeviations(
       .flat();
     if (lines.length === 0) return [];
     const applied = (election: ElectionGroup) => change(election, instance, plan);
-    const withoutService = change === countedByServices;
-    return [{ code, applied, withoutService, lines: placesOf(lines), fates: inexactFates(plan, lines) }];
+    const withoutService = change === replaceChecksWithServices;
+    return [
+      {
+        code,
+        applied,
+        withoutService,
+        lines: toUniquePlaces(lines),
+        fates: findInexactOutcomes(plan, lines),
+      },
+    ];
   });
 }
 
 /** Applies all announced deviations to an election, so that it describes Pacemaker's behaviour. */
-export function asAnnounced(group: ElectionGroup, translation: Announcements): ElectionGroup {
-  const instance = instanceOf(group, translation.plan);
-  const deviations = instance ? announcedDeviations(group, instance, translation) : [];
+export function applyAnnouncedDeviations(group: ElectionGroup, translation: Announcements): ElectionGroup {
+  const instance = findPlanInstance(group, translation.plan);
+  const deviations = instance ? findAnnouncedDeviations(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
 /** Returns the entry of the plan that corresponds to a Keepalived failover group. */
-export function instanceOf({ contenders }: ElectionGroup, { instances }: Plan): PlanInstance | undefined {
+export function findPlanInstance(
+  { contenders }: ElectionGroup,
+  { instances }: Plan,
+): PlanInstance | undefined {
   const names = new Set(contenders.flatMap(({ members }) => members.map((member) => member.instance)));
   return instances.find((instance) => instance.instances.some((name) => names.has(name)));
 }
 
-function inexactFates({ fates }: Plan, lines: readonly Place[]): Fate[] {
+function findInexactOutcomes({ fates }: Plan, lines: readonly Place[]): Fate[] {
   const keys = new Set(lines.map(lineOf));
   return fates.filter((fate) => isLoss(fate.fate) && keys.has(lineOf(fate)));
 }
 
 /** Returns the source lines that influence the elections of a group. */
-export function linesOf({ contenders }: ElectionGroup): Place[] {
+export function listElectionLines({ contenders }: ElectionGroup): Place[] {
   return contenders.flatMap(({ members, syncGroup }) => [
     ...members.flatMap(({ from, tracked }) => [...from, ...tracked.flatMap((object) => object.from)]),
     ...(syncGroup ? [...syncGroup.from, ...syncGroup.tracked.flatMap((object) => object.from)] : []),
@@ -128,12 +142,12 @@ export function linesOf({ contenders }: ElectionGroup): Place[] {
 }
 
 /** Converts spans to source positions, and keeps one position per line. */
-export function placesOf(spans: readonly Place[]): Place[] {
+export function toUniquePlaces(spans: readonly Place[]): Place[] {
   return [...new Map(spans.map((span) => [lineOf(span), placeOf(span)])).values()];
 }
 
 /** Returns a copy of the election in which all members of each contender get the same settings. */
-function withMembers(
+function overrideMemberSettings(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
 ): ElectionGroup {
@@ -148,7 +162,11 @@ function withMembers(
  * Models checks that a service from kp2pcm.yaml replaces. A node on which the service fails loses the `needed-by`
  * score. If the service is a member of the group, the node cannot hold the VIPs at all.
  */
-function countedByServices(group: ElectionGroup, { group: id }: PlanInstance, plan: Plan): ElectionGroup {
+function replaceChecksWithServices(
+  group: ElectionGroup,
+  { group: id }: PlanInstance,
+  plan: Plan,
+): ElectionGroup {
   const members = primitivesIn(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
     if (service.origin.rule === 'managed-service') return [];
@@ -182,7 +200,7 @@ function preferenceOf(member?: ElectionMember): Partial<ElectionMember> {
 }
 
 /** Gives every instance of the group to each node that has at least one of them. */
-function completeEverywhere(group: ElectionGroup): ElectionGroup {
+function addMissingInstances(group: ElectionGroup): ElectionGroup {
   const known = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
   );
@@ -200,14 +218,14 @@ function completeEverywhere(group: ElectionGroup): ElectionGroup {
  * Returns each object that any member of a sync group tracks, once. If one member tracks an object with weight 0, that
  * weight is used.
  */
-function trackedByAny(contender: Contender): TrackedObject[] {
+function mergeTrackedObjects(contender: Contender): TrackedObject[] {
   const objects = contender.members.flatMap((member) => countedObjects(contender, member));
   const same = groupedBy(objects, ({ kind, name }) => `${kind} ${name}`);
   return [...same.values()].map((some) => some.find(({ weight }) => weight === 0) ?? some[0]);
 }
 
 /** Joins the instances of a sync group on every node, even if only some nodes configure the sync group. */
-function tiedEverywhere(group: ElectionGroup): ElectionGroup {
+function joinSyncGroupOnAllNodes(group: ElectionGroup): ElectionGroup {
   const contenders = [...groupedBy(group.contenders, ({ node }) => node)].map(([node, some]): Contender => {
     if (some.length === 1) return some[0];
     const tied = some.flatMap(({ syncGroup }) => syncGroup ?? []);

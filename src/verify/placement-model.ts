@@ -21,7 +21,7 @@ import { contentsOf, primitivesIn, servicesOf } from '../plan/contents.ts';
 import { attributePrefixes, toAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
-import { instanceOf } from './deviations.ts';
+import { findPlanInstance } from './deviations.ts';
 import type { Attributes } from './simulated-cib.ts';
 
 /** A node attribute that a resource agent of the plan sets, and the tracked object whose state it reports. */
@@ -45,14 +45,14 @@ export interface WatchedAttribute {
  */
 type Writes = (state: number, parameters: Primitive['attributes']) => string;
 
-const oneIfBad: Writes = (state) => (state === 0 ? '1' : '0');
-const oneIfGood: Writes = (state) => (state === 0 ? '0' : '1');
+const writeOneOnFailure: Writes = (state) => (state === 0 ? '1' : '0');
+const writeOneOnSuccess: Writes = (state) => (state === 0 ? '0' : '1');
 
-const written: Readonly<Record<string, Writes>> = {
-  'ocf:kp2pcm:track': oneIfBad,
-  'ocf:kp2pcm:track-process': oneIfBad,
-  'ocf:heartbeat:ethmonitor': oneIfGood,
-  'ocf:pacemaker:ping': oneIfGood,
+const writersByAgent: Readonly<Record<string, Writes>> = {
+  'ocf:kp2pcm:track': writeOneOnFailure,
+  'ocf:kp2pcm:track-process': writeOneOnFailure,
+  'ocf:heartbeat:ethmonitor': writeOneOnSuccess,
+  'ocf:pacemaker:ping': writeOneOnSuccess,
   // Only the final state is compared, and by then every preempt delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
@@ -66,21 +66,21 @@ const written: Readonly<Record<string, Writes>> = {
  * Lists the node attributes of a plan with their tracked objects. An interface is matched by its name, and any other
  * object by the source lines that define it. If one line defines several objects (~SEQ), the attribute name decides.
  */
-export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
+export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(trackedBy));
   const { primitives, services } = contentsOf(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
-    if (services.includes(resource)) return failures(resource, plan, objects);
+    if (services.includes(resource)) return listFailCountAttributes(resource, plan, objects);
     const attribute = attributes['name'];
     if (attribute === undefined) return [];
-    const nodes = nodesOf(resource, plan);
-    const noticedWithinMs = noticing(resource);
-    const writes = written[agent];
+    const nodes = listAllowedNodes(resource, plan);
+    const noticedWithinMs = createDetectionTimer(resource);
+    const writes = writersByAgent[agent];
     if (!writes) return [];
-    const object = objectOf(resource, objects);
+    const object = findTrackedObject(resource, objects);
     // The agent of such an attribute never reports a failure.
-    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysGood(object, objects)))
+    if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysSuccessful(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
       ? { attribute, object, nodes, noticedWithinMs, writes: (state) => writes(state, attributes) }
@@ -92,23 +92,27 @@ export function watchedAttributes(plan: Plan, groups: readonly ElectionGroup[]):
 const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
 /** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
-function usualAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
+function computeHealthyAttributes(plan: Plan): ReadonlyMap<string, Attributes> {
   const byNode = new Map(plan.nodes.map(({ name }) => [name, {} as Record<string, string>]));
   for (const resource of contentsOf(plan).primitives) {
     const { agent, attributes } = resource;
-    const value = written[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
+    const value = writersByAgent[agent]?.(agent === 'ocf:kp2pcm:track-file' ? 0 : 1, attributes);
     if (value === undefined) continue;
-    const nodes = nodesOf(resource, plan);
+    const nodes = listAllowedNodes(resource, plan);
     for (const [node, own] of byNode) if (nodes.includes(node)) own[attributes['name'] ?? ''] = value;
   }
   return byNode;
 }
 
-function noticing({ agent, attributes, operations }: Primitive): WatchedAttribute['noticedWithinMs'] {
+function createDetectionTimer({
+  agent,
+  attributes,
+  operations,
+}: Primitive): WatchedAttribute['noticedWithinMs'] {
   // The watcher process reports a link change immediately.
   const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
   const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
-  const everyMs = millisecondsOf((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
+  const everyMs = parseDurationMs((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
   const { fall = '1', rise = '1', repeat_count: looks = '1', repeat_interval: pause = '0' } = attributes;
   const lookingMs = (Number(looks) - 1) * Number(pause) * 1000;
   return (isFailure) => everyMs * Number(isFailure ? fall : rise) + lookingMs;
@@ -121,13 +125,17 @@ const neverExpires = '4102444800';
  * Returns the two node attributes in which Pacemaker records a failed monitor of a service: fail-count and
  * last-failure.
  */
-function failures(service: Primitive, plan: Plan, objects: readonly TrackedObject[]): WatchedAttribute[] {
-  const object = objectOf(service, objects);
+function listFailCountAttributes(
+  service: Primitive,
+  plan: Plan,
+  objects: readonly TrackedObject[],
+): WatchedAttribute[] {
+  const object = findTrackedObject(service, objects);
   const interval = service.operations.find(({ name }) => name === 'monitor')?.options['interval'];
   if (!object || interval === undefined) return [];
-  const operation = `${service.id}#monitor_${millisecondsOf(interval)}`;
-  const nodes = nodesOf(service, plan);
-  const counted = { object, nodes, isCounted: true, noticedWithinMs: noticing(service) } as const;
+  const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
+  const nodes = listAllowedNodes(service, plan);
+  const counted = { object, nodes, isCounted: true, noticedWithinMs: createDetectionTimer(service) } as const;
   // Only the final state is compared, and by then the service has reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
@@ -137,7 +145,7 @@ function failures(service: Primitive, plan: Plan, objects: readonly TrackedObjec
 }
 
 /** Converts a Pacemaker duration to milliseconds. A number without a unit means seconds. */
-function millisecondsOf(time: string): number {
+function parseDurationMs(time: string): number {
   const [, number = '', unit = 's'] = /^(\d+)([a-z]+)?$/.exec(time) ?? [];
   const scale: Readonly<Record<string, number>> = {
     ...{ us: 0.001, ms: 1, s: 1000, sec: 1000 },
@@ -146,7 +154,7 @@ function millisecondsOf(time: string): number {
   return Math.floor(Number(number) * (scale[unit] ?? 1000));
 }
 
-function objectOf(
+function findTrackedObject(
   { attributes, origin }: Primitive,
   objects: readonly TrackedObject[],
 ): ObjectName | undefined {
@@ -154,33 +162,33 @@ function objectOf(
   if (link !== undefined) return { kind: 'interface', name: link };
   const defined = objects.filter(
     ({ kind, from }) =>
-      kind !== 'interface' && from.some((span) => origin.from.some((place) => isAt(span, place))),
+      kind !== 'interface' && from.some((span) => origin.from.some((place) => startsAtPlace(span, place))),
   );
-  const named = (attribute = '') =>
+  const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
   // If an attribute name was already in use, the plan has appended a number to it.
-  return named(attribute) ?? named(attribute?.replace(/_\d+$/, '')) ?? defined[0];
+  return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
-function isAlwaysGood({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
+function isAlwaysSuccessful({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
   return objects.some(
     (object) => object.kind === kind && object.name === name && object.inPacemaker === 'success',
   );
 }
 
-function isAt(span: Span, place: Place): boolean {
+function startsAtPlace(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
-function nodesOf({ id }: Primitive, plan: Plan): string[] {
+function listAllowedNodes({ id }: Primitive, plan: Plan): string[] {
   const locations = contentsOf(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
 
 /** Returns the attributes that a node has under the given conditions. */
-export function attributesOn(
+export function computeNodeAttributes(
   watched: readonly WatchedAttribute[],
   node: string,
   conditions: Conditions,
@@ -203,7 +211,7 @@ type Placements = PacemakerState['placements'];
  * The maximum number of rounds per event. Groups that depend on each other's services could otherwise swap nodes
  * forever.
  */
-export const mostChanges = 5;
+export const maxSettleRounds = 5;
 
 /**
  * Models services that run only together with a resource group. A check of such a service fails on every node that does
@@ -241,7 +249,7 @@ export class RunningServices {
       ),
     );
     this.elections = elections.filter(stopsServices).flatMap((election) => {
-      const instance = instanceOf(election, plan);
+      const instance = findPlanInstance(election, plan);
       return instance ? [{ election, group: instance.group }] : [];
     });
   }
@@ -250,25 +258,27 @@ export class RunningServices {
    * Adds to the conditions the checks that fail because their service is not running on the node.
    * @param when if 'at once', only the checks that fail before the next election are added
    */
-  besides(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
+  addStoppedChecks(conditions: Conditions, placements: Placements, when?: 'at once'): Conditions {
     if (this.elections.length + this.members.length === 0) return conditions;
-    const runs = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
+    const runsOnNode = (group: string, node: string) => placements.get(group)?.nodes.includes(node) ?? false;
     let stopped = new Set(conditions.stopped);
     for (const { election, group } of this.elections) {
-      const masters = election.contenders.flatMap(({ node }, index) => (runs(group, node) ? [index] : []));
+      const masters = election.contenders.flatMap(({ node }, index) =>
+        runsOnNode(group, node) ? [index] : [],
+      );
       stopped = new Set(stoppedServices(election, { ...conditions, stopped }, masters, when));
     }
     for (const { node, key, group } of this.members) {
-      if (runs(group, node)) stopped.delete(key);
+      if (runsOnNode(group, node)) stopped.delete(key);
       else stopped.add(key);
     }
     return { ...conditions, stopped };
   }
 
   /** Returns the conditions after an event. */
-  after({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
+  applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
-    return this.besides(
+    return this.addStoppedChecks(
       { ...now, stopped: stillStopped(before.stopped, before, now) },
       placements,
       'at once',
@@ -279,8 +289,8 @@ export class RunningServices {
    * Returns the new conditions after services have started or stopped with their groups, or undefined if nothing has
    * changed.
    */
-  change({ conditions, placements }: PacemakerState): Conditions | undefined {
-    const now = this.besides(conditions, placements);
+  applyServiceChanges({ conditions, placements }: PacemakerState): Conditions | undefined {
+    const now = this.addStoppedChecks(conditions, placements);
     return isSame(now.stopped, conditions.stopped) ? undefined : now;
   }
 }
@@ -312,40 +322,41 @@ export class PlacementModel implements Scheduler {
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
     this.groups = contentsOf(tested).groups;
-    this.watched = watchedAttributes(plan, elections);
+    this.watched = listWatchedAttributes(plan, elections);
     this.running = new RunningServices({ plan, elections });
     this.addresses = new Set(contentsOf(tested).addresses.map(({ resource }) => resource));
   }
 
   start(): ModelledState {
-    const early = this.settle(usualConditions, new Map(), () => true);
-    const conditions = this.running.besides(usualConditions, new Map(), 'at once');
-    return { ...this.withServices(this.settle(conditions, new Map())), early: early.placements };
+    const early = this.placeAllGroups(usualConditions, new Map(), () => true);
+    const conditions = this.running.addStoppedChecks(usualConditions, new Map(), 'at once');
+    return { ...this.settleServices(this.placeAllGroups(conditions, new Map())), early: early.placements };
   }
 
   next(before: PacemakerState, event: ClusterEvent, { quorate }: { quorate: boolean }): ModelledState {
-    const conditions = this.running.after(before, event);
+    const conditions = this.running.applyEvent(before, event);
     const early =
-      event.kind === 'returns' && this.settle(conditions, before.placements, (name) => name === event.node);
-    const settled = this.withServices(this.settle(conditions, (early || before).placements));
+      event.kind === 'returns' &&
+      this.placeAllGroups(conditions, before.placements, (name) => name === event.node);
+    const settled = this.settleServices(this.placeAllGroups(conditions, (early || before).placements));
     const state = { ...settled, ...(early && { early: early.placements }) };
-    return quorate ? state : { ...state, placements: this.withoutQuorum(before, event) };
+    return quorate ? state : { ...state, placements: this.placeWithoutQuorum(before, event) };
   }
 
   /**
    * Places the groups again until they are stable. Services that move with a group change check results, which can move
    * groups in turn.
    */
-  private withServices(state: ModelledState, left = mostChanges): ModelledState {
-    const changed = left > 0 && this.running.change(state);
-    return changed ? this.withServices(this.settle(changed, state.placements), left - 1) : state;
+  private settleServices(state: ModelledState, left = maxSettleRounds): ModelledState {
+    const changed = left > 0 && this.running.applyServiceChanges(state);
+    return changed ? this.settleServices(this.placeAllGroups(changed, state.placements), left - 1) : state;
   }
 
   /**
    * Returns the placements after the loss of quorum. Pacemaker then starts nothing. It cannot fence a dead node either,
    * so with fencing it considers that node's resources still active.
    */
-  private withoutQuorum({ placements }: PacemakerState, event: ClusterEvent): Map<string, Placement> {
+  private placeWithoutQuorum({ placements }: PacemakerState, event: ClusterEvent): Map<string, Placement> {
     const { quorumPolicy, fencing } = this.plan.cluster;
     return new Map(
       this.groups.map(({ id }) => {
@@ -358,7 +369,7 @@ export class PlacementModel implements Scheduler {
   }
 
   /** @param isSilent returns true for a node whose checks have not reported yet */
-  private settle(
+  private placeAllGroups(
     conditions: Conditions,
     before: Placements,
     isSilent?: (node: string) => boolean,
@@ -367,14 +378,19 @@ export class PlacementModel implements Scheduler {
       .filter(({ name }) => !conditions.away.has(name))
       .map(({ name }) => {
         const told = isSilent?.(name) ? this.watched.filter(({ isCounted }) => isCounted) : this.watched;
-        return { name, attributes: attributesOn(told, name, conditions) };
+        return { name, attributes: computeNodeAttributes(told, name, conditions) };
       });
     const scores = new Map(
       this.groups.map((group) => {
         const [holder] = before.get(group.id)?.nodes ?? [];
         return [
           group.id,
-          new Map(nodes.map((node) => [node.name, scoresOf(this.plan, group, node, node.name === holder)])),
+          new Map(
+            nodes.map((node) => [
+              node.name,
+              computeGroupScores(this.plan, group, node, node.name === holder),
+            ]),
+          ),
         ];
       }),
     );
@@ -386,7 +402,7 @@ export class PlacementModel implements Scheduler {
           broken: group.members.findIndex((id) => hasFailed(this.plan, id, node.attributes)),
         }))
         .filter(({ sum }) => sum >= 0);
-      return [group.id, this.place(group, places, before.get(group.id)?.nodes[0])] as const;
+      return [group.id, this.placeGroup(group, places, before.get(group.id)?.nodes[0])] as const;
     });
     return { conditions, scores, placements: new Map(placements) };
   }
@@ -394,10 +410,14 @@ export class PlacementModel implements Scheduler {
   /**
    * Chooses the node for a group. A member that has failed on every node stays stopped, and so do the members after it.
    */
-  private place({ members }: Group, places: readonly Candidate[], holder: string | undefined): Placement {
+  private placeGroup(
+    { members }: Group,
+    places: readonly Candidate[],
+    holder: string | undefined,
+  ): Placement {
     const sound = places.filter(({ broken }) => broken < 0);
     const [candidates, lacksService] = sound.length > 0 ? [sound, false] : [places, places.length > 0];
-    const [chosen] = bestOf(candidates, holder);
+    const [chosen] = selectBestNodes(candidates, holder);
     const first = members.findIndex((id) => this.addresses.has(id));
     if (!chosen || (lacksService && chosen.broken < first)) return nowhere;
     return { nodes: [chosen.name], whole: true, lacksService };
@@ -408,14 +428,15 @@ export class PlacementModel implements Scheduler {
  * Ranks the nodes of a group by their score while all nodes are healthy, best first. `holder` is the currently active
  * node.
  */
-export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
-  const usual = knownUsual.get(plan) ?? usualAttributes(plan);
+export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
+  const usual = knownUsual.get(plan) ?? computeHealthyAttributes(plan);
   knownUsual.set(plan, usual);
   const group = contentsOf(plan).byId.get(id);
   return nodes
     .map((member) => {
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
-      const scores = group?.kind === 'group' ? scoresOf(plan, group, node, node.name === holder) : [];
+      const scores =
+        group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
       // Infinite scores are ignored. They come from reversed checks, such as a check for maintenance, which fail in
       // normal operation.
       return { ...member, name: node.name, sum: sumOf(scores.filter(Number.isFinite)) };
@@ -424,15 +445,15 @@ export function usualRanking(plan: Plan, { group: id, nodes }: PlanInstance, hol
 }
 
 /** Returns the nodes that have the best score for a group while all nodes are healthy. */
-export function usualNodes(plan: Plan, instance: PlanInstance, holder?: string): string[] {
-  return bestOf(usualRanking(plan, instance, holder), holder).map(({ name }) => name);
+export function findPreferredNodes(plan: Plan, instance: PlanInstance, holder?: string): string[] {
+  return selectBestNodes(rankHealthyNodes(plan, instance, holder), holder).map(({ name }) => name);
 }
 
 /**
  * Returns the node that runs a group while all nodes are healthy, or undefined if several nodes have the best score.
  */
-export function usualNode(plan: Plan, instance: PlanInstance, holder?: string): string | undefined {
-  const [node, ...others] = usualNodes(plan, instance, holder);
+export function findPreferredNode(plan: Plan, instance: PlanInstance, holder?: string): string | undefined {
+  const [node, ...others] = findPreferredNodes(plan, instance, holder);
   return others.length === 0 ? node : undefined;
 }
 
@@ -440,7 +461,7 @@ export function usualNode(plan: Plan, instance: PlanInstance, holder?: string): 
  * Returns the nodes with the highest score. If the active node is among them, it is the only result, because the group
  * stays there.
  */
-function bestOf<T extends Pick<Candidate, 'name' | 'sum'>>(
+function selectBestNodes<T extends Pick<Candidate, 'name' | 'sum'>>(
   places: readonly T[],
   holder: string | undefined,
 ): T[] {
@@ -454,14 +475,14 @@ function sumOf(scores: Scores): number {
   return scores.reduce((sum, score) => sum + score, 0);
 }
 
-function scoresOf(
+function computeGroupScores(
   plan: Plan,
   { id, members, meta }: Group,
   { name, attributes }: Node,
   holds: boolean,
 ): Scores {
   const ofConstraints = (contentsOf(plan).locations.get(id) ?? []).map((constraint) =>
-    scoreOn(name, attributes, constraint),
+    computeConstraintScore(name, attributes, constraint),
   );
   const ofClones = plan.colocations
     .filter(({ resource }) => resource === id)
@@ -500,7 +521,7 @@ interface Candidate {
 
 const nowhere: Placement = { nodes: [], whole: true, lacksService: false };
 
-function scoreOn(node: string, attributes: Attributes, constraint: Constraint): number {
+function computeConstraintScore(node: string, attributes: Attributes, constraint: Constraint): number {
   if (constraint.kind === 'avoids') return constraint.node === node ? Number.NEGATIVE_INFINITY : 0;
   if (constraint.kind === 'prefers') return constraint.node === node ? constraint.score : 0;
   if (constraint.node !== undefined && constraint.node !== node) return 0;
@@ -508,12 +529,12 @@ function scoreOn(node: string, attributes: Attributes, constraint: Constraint): 
     return constraint.attributes.some((name) => attributes[name] === undefined) ? constraint.score : 0;
   const value = attributes[constraint.attribute];
   if (value === undefined) return 0;
-  if (constraint.kind === 'score-attribute') return scoreNamed(value);
+  if (constraint.kind === 'score-attribute') return parseScore(value);
   const difference = Number(value) - Number(constraint.value);
   const holds = { lt: difference < 0, eq: difference === 0, ne: difference !== 0 }[constraint.operation];
-  return holds ? scoreNamed(constraint.score) : 0;
+  return holds ? parseScore(constraint.score) : 0;
 }
 
-function scoreNamed(score: string | number): number {
+function parseScore(score: string | number): number {
   return score === '-INFINITY' ? Number.NEGATIVE_INFINITY : Number(score);
 }

@@ -4,7 +4,7 @@ import { type Fate, lineOf, type Place } from '../plan/plan.ts';
 import { isXmlText, quoteXml } from '../quote-xml.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 import type { Difference, Verification } from './compare.ts';
-import { linesOf, placesOf } from './deviations.ts';
+import { listElectionLines, toUniquePlaces } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
 /** One kind of difference, in the form that the report shows. */
@@ -51,7 +51,7 @@ interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'
 }
 
 /** Builds the report of a verification. Unannounced differences are listed before announced ones. */
-export function reportOf(
+export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
   { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
 ): VerificationReport {
@@ -78,17 +78,19 @@ export function reportOf(
 
 function reportDifference(difference: Difference): ReportedDifference {
   const { group, scenario, expected, found, announcedBy, count, election, isMinority } = difference;
-  const lines = announcedBy ? announcedBy.flatMap((deviation) => deviation.lines) : linesOf(election);
+  const lines = announcedBy
+    ? announcedBy.flatMap((deviation) => deviation.lines)
+    : listElectionLines(election);
   return {
     group,
     announced: announcedBy !== undefined,
     codes: isMinority ? ['quorum policy'] : [...new Set((announcedBy ?? []).map(({ code }) => code))],
     sentence: describeDifference(difference),
-    events: scenario.map(eventInWords),
+    events: scenario.map(describeEvent),
     keepalived: expected,
     pacemaker: found.nodes,
     scenarios: count,
-    lines: isMinority ? [] : placesOf(lines),
+    lines: isMinority ? [] : toUniquePlaces(lines),
     fates: (announcedBy ?? []).flatMap(({ fates }) => fates),
   };
 }
@@ -107,17 +109,17 @@ function listUnsimulatedDifferences(
     const sentence =
       code === 'KP387' ? summary : `${summary}: with Pacemaker, the VIPs stay on the active node`;
     const nothing = { group: '', events: [], keepalived: [], pacemaker: [], scenarios: 0, fates: [] };
-    return [{ ...nothing, announced: true, codes: [code], sentence, lines: placesOf([at]) }];
+    return [{ ...nothing, announced: true, codes: [code], sentence, lines: toUniquePlaces([at]) }];
   });
 }
 
 /** Describes a scenario, for example `lb1 fails, then chk_web fails on lb2`. */
 export function describeScenario(scenario: Scenario): string {
-  return scenario.map(eventInWords).join(', then ');
+  return scenario.map(describeEvent).join(', then ');
 }
 
 /** Describes an event, for example `chk_web fails on lb2`. */
-export function eventInWords(event: ClusterEvent): string {
+export function describeEvent(event: ClusterEvent): string {
   const { kind, node } = event;
   if (kind === 'leaves') return `${node} is stopped cleanly`;
   if (!('object' in event)) return `${node} ${kind === 'dies' ? 'fails' : kind}`;
@@ -135,15 +137,15 @@ function describeDifference(difference: Difference): string {
   const { scenario, before, expected, found, group, isEarly, isMinority } = difference;
   const event = scenario.length === 0 ? 'At the start' : `After ${describeScenario(scenario)}`;
   const when = isEarly ? `${event}, until its checks have reported` : event;
-  const keepalived = [...new Set(expected.map((nodes) => movedInWords(before, nodes)))].join(' or ');
+  const keepalived = [...new Set(expected.map((nodes) => describeMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
   // The active node may be one of the failed nodes, so the sentence must not claim that Pacemaker stops the VIPs.
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
-  return `${when}: Keepalived ${keepalived}, Pacemaker ${movedInWords(formerly, found.nodes)}${partly} (${group})`;
+  return `${when}: Keepalived ${keepalived}, Pacemaker ${describeMove(formerly, found.nodes)}${partly} (${group})`;
 }
 
 /** Describes what happens to the VIPs, for example `moves the VIPs to lb2`. */
-export function movedInWords(before: readonly string[], nodes: readonly string[]): string {
+export function describeMove(before: readonly string[], nodes: readonly string[]): string {
   const [first, ...others] = nodes;
   if (first === undefined) return before.length > 0 ? 'stops the VIPs' : 'runs the VIPs on no node';
   if (others.length > 0) return `runs the VIPs on ${nodes.join(' and ')} at the same time`;

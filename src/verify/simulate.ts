@@ -15,22 +15,22 @@ import {
 } from '../keepalived/election.ts';
 import { secondsInWords } from '../plan/failover-time.ts';
 import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
-import { GroupHistory, holdersOf, type VerificationSubject } from './compare.ts';
-import { announcedDeviations, instanceOf } from './deviations.ts';
+import { GroupHistory, listLiveHolders, type VerificationSubject } from './compare.ts';
+import { findAnnouncedDeviations, findPlanInstance } from './deviations.ts';
 import {
+  listWatchedAttributes,
   type ModelledState,
   PlacementModel,
   type Scores,
   type WatchedAttribute,
-  watchedAttributes,
 } from './placement-model.ts';
-import { eventInWords, movedInWords } from './report.ts';
+import { describeEvent, describeMove } from './report.ts';
 
 /**
  * Returns the known configuration problems of the check or link that fails in an event. They explain why the failure
  * causes no failover.
  */
-function faultsBehind(
+function findProblemsOfFailedCheck(
   event: ClusterEvent | undefined,
   { plan, elections }: VerificationSubject,
 ): readonly FailoverFault[] {
@@ -85,15 +85,8 @@ const moveMs = 500;
 export function simulate(subject: VerificationSubject, events: readonly ClusterEvent[]): SimulatedStep[] {
   const { plan, elections } = subject;
   const model = new PlacementModel(subject);
-  const watched = watchedAttributes(plan, elections);
-  const groups = elections.flatMap((election) => {
-    const instance = instanceOf(election, plan);
-    if (!instance) return [];
-    const deviations = announcedDeviations(election, instance, subject);
-    const history = new GroupHistory({ election, id: instance.group, deviations });
-    const settled: Settled = { masters: [], withinMs: 0 };
-    return { election, history, settled, differs: undefined as readonly string[] | undefined };
-  });
+  const watched = listWatchedAttributes(plan, elections);
+  const groups = createGroupStates(subject);
   const steps: SimulatedStep[] = [];
   let state: ModelledState | undefined;
   for (const event of [undefined, ...events]) {
@@ -107,7 +100,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const placement = now.placements.get(history.group.id);
       if (!placement) throw new Error(`the model has no group ${history.group.id}`);
       const options = {
-        saidGoodbye: event !== undefined && saysGoodbye(event),
+        saidGoodbye: event !== undefined && canSendPriorityZero(event),
         started: event?.kind === 'returns' ? [event.node] : [],
       };
       const known = conditionsFor(election, group.settled.stopped, conditions, before?.conditions);
@@ -119,40 +112,54 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =
         history.continues && hasQuorum
-          ? history.step(conditions, placement, now.early?.get(history.group.id))
+          ? history.compareStep(conditions, placement, now.early?.get(history.group.id))
           : undefined;
       if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
       const holders = nodesOf(group.settled.masters);
       const agrees = holders.join() === placement.nodes.join();
       return {
         group: history.group.id,
-        keepalived: holding(
+        keepalived: describePlacement(
           formerNodes,
           holders,
-          prioritiesOf(election, conditionsFor(election, group.settled.stopped, conditions)),
-          event && keepalivedTime(event, group.settled.withinMs, watched),
+          describePriorities(election, conditionsFor(election, group.settled.stopped, conditions)),
+          event && describeKeepalivedDelay(event, group.settled.withinMs, watched),
         ),
-        pacemaker: holding(
+        pacemaker: describePlacement(
           before?.placements.get(history.group.id)?.nodes ?? [],
-          holdersOf(placement, conditions),
-          hasQuorum ? scoresInWords(plan, now.scores.get(history.group.id)) : withoutQuorum(plan, conditions),
-          event && pacemakerTime(event, plan, watched),
+          listLiveHolders(placement, conditions),
+          hasQuorum
+            ? describeScores(plan, now.scores.get(history.group.id))
+            : describeNodesWithoutQuorum(plan, conditions),
+          event && describePacemakerDelay(event, plan, watched),
         ),
         ...(!agrees && { announcedBy: hasQuorum ? (group.differs ?? []) : ['the quorum policy'] }),
       };
     });
     steps.push({
-      ...(event && { event: eventInWords(event) }),
+      ...(event && { event: describeEvent(event) }),
       conditions,
       groups: simulated,
-      faults: faultsBehind(event, subject),
+      faults: findProblemsOfFailedCheck(event, subject),
     });
   }
   return steps;
 }
 
+/** Returns the initial state of each group, which the simulation updates from event to event. */
+function createGroupStates(subject: VerificationSubject) {
+  return subject.elections.flatMap((election) => {
+    const instance = findPlanInstance(election, subject.plan);
+    if (!instance) return [];
+    const deviations = findAnnouncedDeviations(election, instance, subject);
+    const history = new GroupHistory({ election, id: instance.group, deviations });
+    const settled: Settled = { masters: [], withinMs: 0 };
+    return { election, history, settled, differs: undefined as readonly string[] | undefined };
+  });
+}
+
 /** True if the master can still send an advert with priority 0 when it resigns. Its peers then take over sooner. */
-function saysGoodbye(event: ClusterEvent): boolean {
+function canSendPriorityZero(event: ClusterEvent): boolean {
   return 'object' in event ? event.object.kind !== 'interface' : event.kind === 'leaves';
 }
 
@@ -165,7 +172,7 @@ function isQuorate({ nodes, cluster }: Plan, { away }: Conditions): boolean {
   );
 }
 
-function holding(
+function describePlacement(
   before: readonly string[],
   nodes: readonly string[],
   scores: ReadonlyMap<string, string>,
@@ -182,7 +189,7 @@ function holding(
   const reasons = first.map(([node, score]) =>
     isScore(score) ? `${node} has ${score}` : `${node} ${score}`,
   );
-  return { nodes, scores, sentence: `${movedInWords(before, nodes)}${has}: ${reasons.join(', ')}` };
+  return { nodes, scores, sentence: `${describeMove(before, nodes)}${has}: ${reasons.join(', ')}` };
 }
 
 /** True if the text is a numeric score, and not the reason why a node has none. */
@@ -191,7 +198,7 @@ export function isScore(score: string): boolean {
 }
 
 /** Formats a sum, such as `150 − 60 = 90`. If Keepalived clamps the priority, the text is `100 − 110, at least 1`. */
-function sumInWords(terms: readonly number[], total?: number): string {
+function formatSum(terms: readonly number[], total?: number): string {
   const [first = 0, ...others] = terms;
   const sum = terms.reduce((all, term) => all + term, 0);
   if (others.length === 0) return `${total ?? sum}`;
@@ -201,7 +208,7 @@ function sumInWords(terms: readonly number[], total?: number): string {
   return `${first}${added.join('')}${limit}`;
 }
 
-function prioritiesOf(election: ElectionGroup, conditions: Conditions): Map<string, string> {
+function describePriorities(election: ElectionGroup, conditions: Conditions): Map<string, string> {
   return new Map(
     election.contenders.map((contender) => {
       const { node, members } = contender;
@@ -209,27 +216,27 @@ function prioritiesOf(election: ElectionGroup, conditions: Conditions): Map<stri
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
       const total = effectivePriority(election, contender, member, conditions);
-      const sum = sumInWords(priorityTerms(contender, member, conditions), total);
+      const sum = formatSum(priorityTerms(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );
 }
 
-function scoresInWords({ nodes }: Plan, scores?: ReadonlyMap<string, Scores>): Map<string, string> {
+function describeScores({ nodes }: Plan, scores?: ReadonlyMap<string, Scores>): Map<string, string> {
   return new Map(
     nodes.map(({ name }) => {
       const terms = scores?.get(name);
       if (!terms) return [name, 'is down'];
-      return [name, terms.includes(Number.NEGATIVE_INFINITY) ? 'cannot run the VIPs' : sumInWords(terms)];
+      return [name, terms.includes(Number.NEGATIVE_INFINITY) ? 'cannot run the VIPs' : formatSum(terms)];
     }),
   );
 }
 
-function withoutQuorum({ nodes }: Plan, { away }: Conditions): Map<string, string> {
+function describeNodesWithoutQuorum({ nodes }: Plan, { away }: Conditions): Map<string, string> {
   return new Map(nodes.map(({ name }) => [name, away.has(name) ? 'is down' : 'has no quorum']));
 }
 
-function noticedMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): number {
+function getDetectionTimeMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): number {
   if (!('object' in event)) return 0;
   const { kind, name } = event.object;
   const found = watched.find(({ object }) => object?.kind === kind && object.name === name);
@@ -240,19 +247,24 @@ function noticedMs(event: ClusterEvent, watched: readonly WatchedAttribute[]): n
  * Describes how long Keepalived needs to react to an event. Only track scripts add a polling delay, because Keepalived
  * is notified of other changes immediately.
  */
-function keepalivedTime(
+function describeKeepalivedDelay(
   event: ClusterEvent,
   settledMs: number,
   watched: readonly WatchedAttribute[],
 ): string {
   const isScript = 'object' in event && event.object.kind === 'script';
-  const longestMs = settledMs + (isScript ? noticedMs(event, watched) : 0);
+  const longestMs = settledMs + (isScript ? getDetectionTimeMs(event, watched) : 0);
   return longestMs === 0 ? ' at once' : ` within ${secondsInWords(longestMs)}`;
 }
 
-function pacemakerTime(event: ClusterEvent, plan: Plan, watched: readonly WatchedAttribute[]): string {
+function describePacemakerDelay(
+  event: ClusterEvent,
+  plan: Plan,
+  watched: readonly WatchedAttribute[],
+): string {
   if (event.kind === 'returns') return ' when its checks have reported';
   // Pacemaker's time is a typical value, whereas Keepalived's timers give an upper limit.
-  const usualMs = event.kind === 'dies' ? plan.cluster.failoverMs : noticedMs(event, watched) + moveMs;
+  const usualMs =
+    event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
   return ` in about ${secondsInWords(usualMs)}`;
 }

@@ -4,7 +4,7 @@ import { quoteXml } from '../quote-xml.ts';
 export type Attributes = Readonly<Record<string, string>>;
 
 /** Returns a CIB in which all nodes are online with the given attributes, and no resource is running yet. */
-export function withNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
+export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attributes>): string {
   const nodes = [...attributes].map(([node, own]) => renderNodeState(node, own)).join('');
   const names = [...attributes.keys()].map((node) => `<node id=${quoteXml(node)} uname=${quoteXml(node)}/>`);
   return cib
@@ -19,14 +19,14 @@ export function withNodes(cib: string, attributes: ReadonlyMap<string, Attribute
  * The node's resource history is erased, as in a real cluster. Otherwise its resources would still appear active.
  * Migration records are erased too, because crm_simulate would treat them as migrations in progress.
  */
-export function withReturned(cib: string, node: string, attributes: Attributes): string {
+export function bringNodeBackOnline(cib: string, node: string, attributes: Attributes): string {
   return cib
     .replace(/<lrm_rsc_op [^>]*operation="migrate_(?:to|from)"[^>]*\/>/g, '')
     .replace(createNodeStatePattern(node), () => renderNodeState(node, attributes));
 }
 
 /** Returns a CIB in which the attributes of a node have new values. */
-export function withAttributes(cib: string, node: string, attributes: Attributes): string {
+export function setNodeAttributes(cib: string, node: string, attributes: Attributes): string {
   return cib.replace(createNodeStatePattern(node), (state) =>
     state
       .replace(/\s*<transient_attributes[\s\S]*?<\/transient_attributes>/, '')

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { diskFileTree, maxFileBytes, readStandardInput } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree, maxFileBytes, readStandardInput } from '../../src/cli/disk-file-tree.ts';
 
 let root = '';
 
@@ -27,7 +27,7 @@ beforeAll(() => {
 afterAll(() => rmSync(root, { recursive: true }));
 
 const tree = (given: readonly string[] = []) =>
-  diskFileTree({ root, given: new Map(given.map((name) => [name, { path: join(root, name) }])) });
+  createDiskFileTree({ root, given: new Map(given.map((name) => [name, { path: join(root, name) }])) });
 
 test.each([
   ['a.conf', { kind: 'text', text: 'router_id ü\r\n', encoding: 'utf-8' }],
@@ -54,7 +54,7 @@ test('an included pipe without a writer is refused and does not hold the program
 
 test('a named device that never ends is read up to the limit', () => {
   const given = new Map([['zero', { path: '/dev/zero' }]]);
-  expect(diskFileTree({ root, given }).read('zero')).toEqual({ kind: 'too-large' });
+  expect(createDiskFileTree({ root, given }).read('zero')).toEqual({ kind: 'too-large' });
 });
 
 test('a file is read once, so that all nodes see one text', () => {

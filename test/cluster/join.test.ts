@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from '../../grammar/parse.ts';
 import { readNode } from '../../grammar/reader/read-node.ts';
-import { join } from '../../src/cluster/join.ts';
+import { joinConfigurations } from '../../src/cluster/join.ts';
 import { understand } from '../../src/keepalived/understand.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { type InstanceText, vrrpInstance } from '../vrrp-instance.ts';
@@ -13,7 +13,7 @@ function joinTexts(texts: Record<string, string>, named = true) {
     const { value } = readNode({ path, configId: name, files });
     return understand(parse(value.logical).value, name, path).value;
   });
-  const { value, diagnostics } = join(inputs, configurations);
+  const { value, diagnostics } = joinConfigurations(inputs, configurations);
   const groups = value.groups.map(({ name, instances }) => ({
     name,
     instances: instances.map(

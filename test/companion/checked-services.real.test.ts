@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { requireTool } from '../require-tool.ts';
-import { playScenarios, subjectOf, unannounced } from '../verify/play.ts';
+import { describeUnannouncedDifferences, subjectOf, verifyWithCrmSimulate } from '../verify/play.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { inputOf, proposed, tracks, translated, usual } from './checked-pair.ts';
 import { companionOf } from './companion-of.ts';
@@ -23,7 +23,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
     if (!subject) throw new Error('no subject');
     const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
     expect(scenarios.length).toBeGreaterThan(20);
-    expect(unannounced(await playScenarios(subject, scenarios))).toBe('');
+    expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
   });
 
   it.each(['[VI_1, VI_2]', '{ VI_1: 5, VI_2: 100 }'])(
@@ -33,8 +33,8 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
       const subject = subjectOf(translated(input, clone(neededBy)));
       if (!subject) throw new Error('no subject');
       const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
-      const report = await playScenarios(subject, scenarios);
-      expect(unannounced(report)).toBe('');
+      const report = await verifyWithCrmSimulate(subject, scenarios);
+      expect(describeUnannouncedDifferences(report)).toBe('');
       expect(new Set(report.differences.flatMap(({ codes }) => codes))).toEqual(new Set(['KP354']));
     },
   );
@@ -54,13 +54,13 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
       if (!subject) throw new Error('no subject');
       const fails = (node: string) =>
         ({ kind: 'fails', node, object: { kind: 'script', name: 'ng' } }) as const;
-      const report = await playScenarios(subject, [
+      const report = await verifyWithCrmSimulate(subject, [
         [{ kind: 'dies', node: 'lb1' }],
         [fails('lb1')],
         [fails('lb2'), { kind: 'dies', node: 'lb1' }],
         [fails('lb1'), fails('lb2')],
       ]);
-      expect(unannounced(report)).toBe('');
+      expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.differences.map(({ sentence }) => sentence).join()).toContain(difference);
     },
   );

@@ -3,7 +3,7 @@ import { parse } from '../../grammar/parse.ts';
 import { readNode } from '../../grammar/reader/read-node.ts';
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
-import { diskFileTree } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree } from '../../src/cli/disk-file-tree.ts';
 import { buildConfigDocument } from '../../src/emit/config-document.ts';
 import type { NodeConfiguration } from '../../src/keepalived/node-configuration.ts';
 import { understand } from '../../src/keepalived/understand.ts';
@@ -79,7 +79,7 @@ export async function compareFile(file: string, configId: string, stage: Stage):
 
 export function readFile(file: string, configId: string, release: Release): ReadFile {
   const path = basename(file);
-  const files = diskFileTree({ root: dirname(file), given: new Map([[path, { path: file }]]) });
+  const files = createDiskFileTree({ root: dirname(file), given: new Map([[path, { path: file }]]) });
   const { value: source, diagnostics: found } = readNode({ path, configId, files, release });
   const ast = parse(source.logical);
   const { value: configuration, diagnostics } = understand(ast.value, configId, path, release);

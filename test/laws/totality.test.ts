@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { diskFileTree, readStandardInput } from '../../src/cli/disk-file-tree.ts';
+import { createDiskFileTree, readStandardInput } from '../../src/cli/disk-file-tree.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { translate } from '../../src/translate.ts';
 
@@ -10,7 +10,7 @@ async function translateBytes(bytes: Uint8Array): Promise<void> {
     yield bytes;
   }
   const content = await readStandardInput(chunks());
-  const files = diskFileTree({ root: '/nowhere', given: new Map([['-', { content }]]) });
+  const files = createDiskFileTree({ root: '/nowhere', given: new Map([['-', { content }]]) });
   const { plan, diagnostics } = translate({
     nodes: [{ name: 'lb1', path: '-', named: true }],
     files,

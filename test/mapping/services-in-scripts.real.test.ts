@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { withAttributes, withNodes } from '../../src/verify/simulated-cib.ts';
+import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpPair } from '../vrrp-instance.ts';
@@ -37,7 +37,7 @@ class Simulation {
       configurationXml(plan).join('\n'),
     );
     const up = { kp_interface_eth0: '0' };
-    writeFileSync(this.file, withNodes(made, new Map(plan.nodes.map(({ name }) => [name, up]))));
+    writeFileSync(this.file, setOnlineNodes(made, new Map(plan.nodes.map(({ name }) => [name, up]))));
   }
 
   /** What is done with resources, in its order: `squid stop on lb1`. A migration ends with a stop on the old node. */
@@ -57,7 +57,7 @@ class Simulation {
   /** The link of a node goes, so that the group may not stay. */
   cut(node: string): void {
     const text = readFileSync(this.file, 'utf8');
-    writeFileSync(this.file, withAttributes(text, node, { kp_interface_eth0: '1' }));
+    writeFileSync(this.file, setNodeAttributes(text, node, { kp_interface_eth0: '1' }));
   }
 }
 

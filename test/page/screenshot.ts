@@ -1,4 +1,5 @@
-// node --import ./build/register.mjs test/page/screenshot.ts: writes the picture of the page in the README.
+// Writes the screenshot of the page for the README.
+// Run it with: node --import ./build/register.mjs test/page/screenshot.ts
 import { startBrowser } from './browser.ts';
 
 const browser = await startBrowser();

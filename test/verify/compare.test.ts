@@ -5,7 +5,13 @@ import type { VerificationSubject } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { moderateClusters, smallClusters } from '../laws/random-cluster.ts';
 import { fixtureSubjects, translationOf } from '../laws/subjects.ts';
-import { clusterSubject, playScores, someScenarios, subjectOf, unannounced } from './play.ts';
+import {
+  describeUnannouncedDifferences,
+  sampleScenarios,
+  subjectOf,
+  translateRandomCluster,
+  verifyWithModel,
+} from './play.ts';
 
 /** Sums of scores do not apply to services, which move with the addresses. */
 const hasServices = ({ plan }: VerificationSubject) =>
@@ -22,7 +28,9 @@ const fixtures = fixtureSubjects.flatMap((fixture) => {
 
 describe('by the scores of the plan the addresses are where Keepalived has them, or a message says why not', () => {
   it.each(fixtures)('%s', async (_name, subject) => {
-    expect(unannounced(await playScores(subject, someScenarios(subject, 16)))).toBe('');
+    expect(describeUnannouncedDifferences(await verifyWithModel(subject, sampleScenarios(subject, 16)))).toBe(
+      '',
+    );
   });
 
   it.each([
@@ -30,9 +38,9 @@ describe('by the scores of the plan the addresses are where Keepalived has them,
     ['with any weights', smallClusters],
   ])('any small cluster %s', async (_name, clusters) => {
     const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
-      const subject = clusterSubject(small);
+      const subject = translateRandomCluster(small);
       const { scenarios } = chooseScenarios(subject.elections, { count: 30, seed, changes: 5 });
-      expect(unannounced(await playScores(subject, scenarios))).toBe('');
+      expect(describeUnannouncedDifferences(await verifyWithModel(subject, scenarios))).toBe('');
     });
     await fc.assert(property, { numRuns: 12 });
   });
@@ -128,7 +136,7 @@ describe('a difference that nothing announces is found where', () => {
     async (_mistake, { fixture, mutate }) => {
       const [, subject] = fixtures.find(([name]) => name === fixture) ?? [];
       if (!subject) throw new Error(`no plan of ${fixture}`);
-      const report = await playScores(subject, someScenarios(subject, 60), mutate(subject.plan));
+      const report = await verifyWithModel(subject, sampleScenarios(subject, 60), mutate(subject.plan));
       expect(report.agrees).toBe(false);
     },
   );

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { subjects, translationOf } from '../laws/subjects.ts';
 import { requireTool } from '../require-tool.ts';
-import { playScenarios, someScenarios, subjectOf, unannounced } from './play.ts';
+import { describeUnannouncedDifferences, sampleScenarios, subjectOf, verifyWithCrmSimulate } from './play.ts';
 import { type NamedSubject, selectCoveringSubjects } from './telling-subjects.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
@@ -20,8 +20,8 @@ describe.skipIf(!ready)(
   'the active node in crm_simulate is the one that Keepalived elects, or a message says why not',
   () => {
     it.each(selectCoveringSubjects(clusters))('%s', async (_name, subject) => {
-      const report = await playScenarios(subject, someScenarios(subject, scenariosEach));
-      expect(unannounced(report)).toBe('');
+      const report = await verifyWithCrmSimulate(subject, sampleScenarios(subject, scenariosEach));
+      expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.compared).toBeGreaterThan(scenariosEach);
     });
   },

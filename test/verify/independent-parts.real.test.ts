@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { CrmSimulation, programRunner, type RunProgram } from '../../src/cli/verify/crm-simulation.ts';
+import { CrmSimulation, createProgramRunner, type RunProgram } from '../../src/cli/verify/crm-simulation.ts';
 import { cibXml } from '../../src/emit/cib.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
@@ -24,11 +24,11 @@ it.skipIf(!requireTool('crm_simulate'))(
     let runs = 0;
     const run: RunProgram = (...call) => {
       runs++;
-      return programRunner(process.env)(...call);
+      return createProgramRunner(process.env)(...call);
     };
     const simulation = new CrmSimulation(cibXml(subject.plan), subject, { run, directory: path() });
     const comparison = new Comparison(subject, simulation);
-    await comparison.playAll(scenarios, 2);
+    await comparison.runScenarios(scenarios, 2);
     expect(comparison.result()).toMatchObject({ scenarios: 276, differences: [] });
     // A group has four combinations of its two checks, and two nodes on which it can have been before.
     expect(runs).toBeLessThanOrEqual(2 + instances * 8);

@@ -9,7 +9,7 @@ import { fixtureSubjects, translationOf } from '../laws/subjects.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
-import { playScenarios, subjectOf, unannounced } from './play.ts';
+import { describeUnannouncedDifferences, subjectOf, verifyWithCrmSimulate } from './play.ts';
 
 const fixture = fixtureSubjects.find(({ name }) => name === 'pairs/managed-services');
 const subject = fixture && subjectOf(translationOf(fixture));
@@ -37,7 +37,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     const scenarios = [[{ kind: 'dies', node: 'lb1' }], [dies('lb1', 'chk')]] as const;
 
     it('starts on a cluster where it runs nowhere, and moves with them; in Keepalived no node could take over', async () => {
-      const report = await playScenarios(followingSubject({ manageServices: true }), scenarios);
+      const report = await verifyWithCrmSimulate(followingSubject({ manageServices: true }), scenarios);
       expect(report.neverStarted).toBeUndefined();
       expect(report.agrees).toBe(true);
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toEqual([
@@ -46,14 +46,14 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     });
 
     it('is missed by its check on every other node, as long as scripts start and stop it', async () => {
-      const hard = await playScenarios(followingSubject({}), scenarios);
+      const hard = await verifyWithCrmSimulate(followingSubject({}), scenarios);
       expect([hard.neverStarted, hard.differences]).toEqual([['VI_1'], []]);
       const [, failed] = simulate(followingSubject({}, -60), [dies('lb1', 'chk')]);
       expect(failed?.groups[0]?.keepalived.sentence).toContain(
         'lb1 has 150 − 60 = 90, lb2 has 100 − 60 = 40',
       );
       expect(failed?.groups[0]?.pacemaker.nodes).toEqual(['lb1']);
-      expect((await playScenarios(followingSubject({}, -60), scenarios)).differences).toEqual([]);
+      expect((await verifyWithCrmSimulate(followingSubject({}, -60), scenarios)).differences).toEqual([]);
     });
   },
 );
@@ -73,7 +73,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     const playedWith = (lines: string, options: TranslateOptions) => {
       const found = subjectOf(planNodes(textsWith(lines), options));
       if (!found) throw new Error('no subject');
-      return playScenarios(
+      return verifyWithCrmSimulate(
         found,
         chooseScenarios(found.elections, { count: 12, most: 12, seed: 3 }).scenarios,
       );
@@ -89,7 +89,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
     it('goes there only in Pacemaker if kp2pcm.yaml takes the service from the other nodes', async () => {
       const companion = companionOf('services:\n  web: { agent: systemd:haproxy, follows: VI_1 }\n');
       const report = await playedWith('', { companion });
-      expect(unannounced(report)).toBe('');
+      expect(describeUnannouncedDifferences(report)).toBe('');
       expect(report.differences.map(({ codes, sentence }) => `${codes} ${sentence}`)).toContain(
         'KP356 At the start: Keepalived starts the VIPs on lb2, Pacemaker starts the VIPs on lb1 (VI_2)',
       );
@@ -99,7 +99,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('services of the cluster', () => {
   it.each(['chk_haproxy', 'chk_nginx'])('take the addresses along when they die: %s', async (name) => {
-    const report = await playScenarios(subject, [
+    const report = await verifyWithCrmSimulate(subject, [
       [dies('lb1', name)],
       [dies('lb1', name), dies('lb2', name)],
       [dies('lb2', name), { kind: 'dies', node: 'lb1' }],
@@ -109,7 +109,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('services of t
 
   it('leave the addresses where Keepalived has them, whatever happens', async () => {
     const { scenarios } = chooseScenarios(subject.elections, { count: 15, most: 15, seed: 3 });
-    const report = await playScenarios(subject, scenarios);
+    const report = await verifyWithCrmSimulate(subject, scenarios);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });
 });

@@ -4,8 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { configurationXml } from '../../src/emit/cib.ts';
-import { placementKey, placementsIn } from '../../src/verify/compare.ts';
-import { type Attributes, withAttributes, withNodes, withReturned } from '../../src/verify/simulated-cib.ts';
+import { parsePlacements, placementKey } from '../../src/verify/compare.ts';
+import {
+  type Attributes,
+  bringNodeBackOnline,
+  setNodeAttributes,
+  setOnlineNodes,
+} from '../../src/verify/simulated-cib.ts';
 import { requireTool } from '../require-tool.ts';
 import { onlyBest, pair } from './delayed-pair.ts';
 
@@ -27,7 +32,7 @@ class Cluster {
     const cib = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
       configurationXml(plan).join('\n'),
     );
-    writeFileSync(this.file, withNodes(cib, new Map(Object.entries(attributes))));
+    writeFileSync(this.file, setOnlineNodes(cib, new Map(Object.entries(attributes))));
   }
 
   /** Lets it do what it wants to, and says where the group is then. */
@@ -35,7 +40,7 @@ class Cluster {
     const output = execFileSync('crm_simulate', ['-x', this.file, ...words, '-S', '-O', this.file], {
       encoding: 'utf8',
     });
-    const placement = placementsIn(output, this.plan).get('VI_1');
+    const placement = parsePlacements(output, this.plan).get('VI_1');
     return placement && placementKey(placement);
   }
 
@@ -44,12 +49,12 @@ class Cluster {
   }
 
   returns(name: string, attributes: Attributes) {
-    writeFileSync(this.file, withReturned(this.text(), name, attributes));
+    writeFileSync(this.file, bringNodeBackOnline(this.text(), name, attributes));
     return this.holder();
   }
 
   says(name: string, attributes: Attributes) {
-    writeFileSync(this.file, withAttributes(this.text(), name, attributes));
+    writeFileSync(this.file, setNodeAttributes(this.text(), name, attributes));
     return this.holder();
   }
 

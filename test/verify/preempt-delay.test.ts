@@ -3,7 +3,7 @@ import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { codesOf, translateNodes } from '../memory-tree.ts';
 import { node, onlyBest, pair } from './delayed-pair.ts';
-import { playScores, subjectOf } from './play.ts';
+import { subjectOf, verifyWithModel } from './play.ts';
 
 describe('the outcome of preempt_delay', () => {
   const fatesIn = ({ plan }: typeof pair) =>
@@ -56,6 +56,6 @@ it('preempt_delay ends where Keepalived ends, whatever happens', async () => {
   const subject = subjectOf(pair);
   if (!subject) throw new Error('no elections');
   const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 3 });
-  const report = await playScores(subject, scenarios);
+  const report = await verifyWithModel(subject, scenarios);
   expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { playScenarios, subjectOf } from './play.ts';
+import { subjectOf, verifyWithCrmSimulate } from './play.ts';
 
 const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
 
@@ -34,6 +34,6 @@ describe.skipIf(!ready)('without a majority the model has the groups where crm_s
     const companion = companionOf(yaml);
     const subject = subjectOf(translateNodes(texts, { quorum, companion }));
     if (!subject) throw new Error('not translated');
-    expect((await playScenarios(subject, [])).compared).toBeGreaterThan(0);
+    expect((await verifyWithCrmSimulate(subject, [])).compared).toBeGreaterThan(0);
   });
 });

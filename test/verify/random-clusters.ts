@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { type SmallCluster, textsOf } from '../laws/random-cluster.ts';
-import { clusterSubject, playScenarios, unannounced } from './play.ts';
+import { describeUnannouncedDifferences, translateRandomCluster, verifyWithCrmSimulate } from './play.ts';
 
 /**
  * Verifies random clusters with crm_simulate. An unannounced difference fails the test, and the error includes the
@@ -12,9 +12,9 @@ export async function expectAnnounced(
   options: { readonly numRuns: number; readonly seed: number },
 ): Promise<void> {
   const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
-    const subject = clusterSubject(small);
+    const subject = translateRandomCluster(small);
     const { scenarios } = chooseScenarios(subject.elections, { count: 30, seed, changes: 4 });
-    const told = unannounced(await playScenarios(subject, scenarios));
+    const told = describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios));
     const texts = Object.entries(textsOf(small)).map(([node, text]) => `# ${node}.conf\n${text}`);
     if (told !== '') throw new Error([told, ...texts].join('\n'));
   });

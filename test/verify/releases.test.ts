@@ -3,7 +3,7 @@ import type { Release } from '../../grammar/source/release.ts';
 import type { Scenario } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { playScores, subjectOf, unannounced } from './play.ts';
+import { describeUnannouncedDifferences, subjectOf, verifyWithModel } from './play.ts';
 
 const check = 'vrrp_script chk {\nscript "/usr/bin/chk"\nweight -60\n}\n';
 const tracks = 'track_script {\nchk\n}';
@@ -13,8 +13,8 @@ const instance = (priority: number, lines: string) =>
 async function played(lb1: string, lb2: string, scenario: Scenario, keepalived: Release = '1.3.9') {
   const subject = subjectOf(translateNodes({ lb1, lb2 }, { keepalived }));
   if (!subject) throw new Error('no plan');
-  const report = await playScores(subject, [scenario]);
-  expect(unannounced(report)).toBe('');
+  const report = await verifyWithModel(subject, [scenario]);
+  expect(describeUnannouncedDifferences(report)).toBe('');
   return { scores: subject.plan.instances[0]?.nodes.map(({ score }) => score), report };
 }
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
-import { renderVerification, reportOf } from '../../src/verify/report.ts';
+import { buildVerificationReport, renderVerification } from '../../src/verify/report.ts';
 import { configuration } from '../cli/cli-run.ts';
 import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { parseXml } from '../xml.ts';
-import { playScores, someScenarios, subjectOf } from './play.ts';
+import { sampleScenarios, subjectOf, verifyWithModel } from './play.ts';
 
 const schema = JSON.parse(readFileSync(new URL('../../docs/verify.schema.json', import.meta.url), 'utf8'));
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(schema);
@@ -15,7 +15,7 @@ const reported = async (lb1: string, lb2: string, tested = lb1) => {
   const subject = subjectOf(translateNodes({ lb1, lb2 }));
   const other = translateNodes({ lb1: tested, lb2 }).plan;
   if (!subject || !other) throw new Error('no plan');
-  const report = await playScores(subject, someScenarios(subject, 10), other);
+  const report = await verifyWithModel(subject, sampleScenarios(subject, 10), other);
   return { ...report, tools: { Pacemaker: '2.1.5' } };
 };
 
@@ -55,7 +55,7 @@ describe('the report of a verification', () => {
     });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
     const tools = { Pacemaker: '2.1.5' };
-    const report = reportOf(equal, { seed: 1, pairsLeftOut: 0, tools, diagnostics });
+    const report = buildVerificationReport(equal, { seed: 1, pairsLeftOut: 0, tools, diagnostics });
     validate(JSON.parse(renderVerification(report, 'json')));
     expect(validate.errors ?? []).toEqual([]);
     const text = renderVerification(report);
@@ -67,7 +67,7 @@ describe('the report of a verification', () => {
     const lb2 = configuration(100).replace(/auth_pass .*/, 'auth_pass other');
     const { diagnostics } = translateNodes({ lb1: configuration(150), lb2 });
     const equal = { scenarios: 1, compared: 1, differences: [], leftOut: [], neverStarted: [] };
-    const report = reportOf(equal, {
+    const report = buildVerificationReport(equal, {
       seed: 1,
       pairsLeftOut: 0,
       tools: { Pacemaker: '2.1.5' },
@@ -88,7 +88,7 @@ describe('the report of a verification', () => {
     ];
     const subject = subjectOf(translateNodes({ n1, n2, n3 }, { companion }));
     if (!subject) throw new Error('no plan');
-    const { differences } = await playScores(subject, []);
+    const { differences } = await verifyWithModel(subject, []);
     expect(differences.map(({ sentence, pacemaker }) => [sentence, pacemaker])).toEqual([
       [
         'After n1 fails, then n2 fails: Keepalived moves the VIPs to n3, Pacemaker runs the VIPs on no node (VI_1)',

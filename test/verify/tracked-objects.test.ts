@@ -13,7 +13,7 @@ import { describeScenario } from '../../src/verify/report.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { playScores, subjectOf } from './play.ts';
+import { subjectOf, verifyWithModel } from './play.ts';
 
 const definitions = `
 track_file drain {
@@ -133,7 +133,7 @@ describe('the scores of the plan agree with the election', () => {
     const subject = subjectOf(pairThat(lines));
     if (!subject) throw new Error('no plan');
     const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
-    const report = await playScores(subject, scenarios);
+    const report = await verifyWithModel(subject, scenarios);
     expect(report.compared).toBeGreaterThan(4);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });
@@ -146,7 +146,9 @@ describe('the scores of the plan agree with the election', () => {
       const subject = subjectOf(pairThat(lines, group(weights)));
       if (!subject) throw new Error('no plan');
       const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
-      expect((await playScores(subject, scenarios)).differences.map(({ sentence }) => sentence)).toEqual([]);
+      expect((await verifyWithModel(subject, scenarios)).differences.map(({ sentence }) => sentence)).toEqual(
+        [],
+      );
     }
   });
 
@@ -172,7 +174,7 @@ describe('the scores of the plan agree with the election', () => {
     const subject = subjectOf(translation);
     if (!subject) throw new Error('no plan');
     const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
-    const report = await playScores(subject, scenarios);
+    const report = await verifyWithModel(subject, scenarios);
     expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
   });
 });
@@ -191,7 +193,7 @@ it('objects that one expansion defines on one line are told apart', async () => 
   const subject = subjectOf(translateNodes({ n1: text(150, all), n2: text(100, '') }));
   if (!subject) throw new Error('no plan');
   const { scenarios } = chooseScenarios(subject.elections, { count: 40, most: 60, seed: 1 });
-  const report = await playScores(subject, scenarios);
+  const report = await verifyWithModel(subject, scenarios);
   expect(report.compared).toBeGreaterThan(100);
   expect(report.differences.map(({ sentence }) => sentence)).toEqual([]);
 });
@@ -213,7 +215,7 @@ describe('a node that has just started', () => {
   const told = async (subject: VerificationSubject, change: (constraint: Constraint) => Constraint[]) => {
     const plan = { ...subject.plan, constraints: subject.plan.constraints.flatMap(change) };
     const { scenarios } = chooseScenarios(subject.elections, { count: 0, seed: 1 });
-    return (await playScores(subject, scenarios, plan)).differences.map(({ sentence }) => sentence);
+    return (await verifyWithModel(subject, scenarios, plan)).differences.map(({ sentence }) => sentence);
   };
 
   it('waits for what is tracked there, and for nothing that only another node tracks', () => {

@@ -51,7 +51,7 @@ it('verify notices a plan that monitors a link which Keepalived does not track',
   const findDifferences = async ({ plan }: typeof right) => {
     const subject = { plan, elections, diagnostics: [] };
     const comparison = new Comparison(subject, new PlacementModel(subject));
-    await comparison.playAll(chooseScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
+    await comparison.runScenarios(chooseScenarios(elections, { count: 0, seed: 1 }).scenarios, 1);
     return comparison.result().differences.map(({ scenario }) => scenario);
   };
   expect(await findDifferences(right)).toEqual([]);

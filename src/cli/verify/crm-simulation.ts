@@ -5,26 +5,26 @@ import { type ClusterEvent, type Conditions, usualConditions } from '../../keepa
 import type { Plan } from '../../plan/plan.ts';
 import {
   type PacemakerState,
+  parsePlacements,
   placementKey,
-  placementsIn,
   type Scheduler,
   type VerificationSubject,
 } from '../../verify/compare.ts';
 import { splitIntoIndependentParts } from '../../verify/independent-parts.ts';
 import {
-  attributesOn,
-  mostChanges,
+  computeNodeAttributes,
+  listWatchedAttributes,
+  maxSettleRounds,
   RunningServices,
   type WatchedAttribute,
-  watchedAttributes,
 } from '../../verify/placement-model.ts';
 import {
+  bringNodeBackOnline,
   hasRuleAbout,
   keepResourcesOf,
   reduceVipCount,
-  withAttributes,
-  withNodes,
-  withReturned,
+  setNodeAttributes,
+  setOnlineNodes,
 } from '../../verify/simulated-cib.ts';
 
 /** Thrown if an external program exits with an error. The message contains its output. */
@@ -48,12 +48,15 @@ function buildProgramEnvironment(env: Environment): Environment {
   return { ...env, LC_ALL: 'C', PATH: [...path, ...beside].join(':') };
 }
 
-/** Only `verify` starts programs: the module is loaded then, under the name that the build does not replace (see build/build.mjs). */
+/**
+ * Loads child_process on demand, because only `verify` needs it. The name has no `node:` prefix, so the build does not
+ * replace the module.
+ */
 // biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
 const importChildProcess = () => import('child_process');
 
 /** Returns a function that runs external programs with the given environment. */
-export function programRunner(env: Environment): RunProgram {
+export function createProgramRunner(env: Environment): RunProgram {
   const environment = buildProgramEnvironment(env);
   return async (program, words) => {
     const { execFile } = await importChildProcess();
@@ -104,7 +107,7 @@ interface Change {
  * fencing property.
  * Comments are removed, because they quote the configuration and could confuse the text searches of the simulation.
  */
-export function cibFor(version: string, cib: string): string {
+export function adaptCibToVersion(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
   const isRenamed = version.localeCompare('3.0.2', 'en', { numeric: true }) >= 0;
   return isRenamed ? bare.replace(' name="stonith-enabled"', ' name="fencing-enabled"') : bare;
@@ -130,7 +133,7 @@ export class CrmSimulation implements Scheduler {
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
     this.place = place;
     this.small = reduceVipCount(cib, plan);
-    this.watched = watchedAttributes(plan, elections);
+    this.watched = listWatchedAttributes(plan, elections);
     this.running = new RunningServices({ plan, elections });
   }
 
@@ -141,14 +144,16 @@ export class CrmSimulation implements Scheduler {
   }
 
   private async simulateFirstStart(): Promise<SimulatedState> {
-    const conditions = this.running.besides(usualConditions, new Map(), 'at once');
+    const conditions = this.running.addStoppedChecks(usualConditions, new Map(), 'at once');
     const { plan } = this.small;
     const nodes = plan.nodes.map(({ name }) => name);
     const startCluster = async (cib: string) => {
       const silent = new Map(nodes.map((name) => [name, {}]));
-      const { placements: early } = await this.simulate(withNodes(cib, silent), plan);
-      const reported = new Map(nodes.map((name) => [name, attributesOn(this.watched, name, conditions)]));
-      return { ...(await this.simulate(withNodes(cib, reported), plan)), early };
+      const { placements: early } = await this.simulate(setOnlineNodes(cib, silent), plan);
+      const reported = new Map(
+        nodes.map((name) => [name, computeNodeAttributes(this.watched, name, conditions)]),
+      );
+      return { ...(await this.simulate(setOnlineNodes(cib, reported), plan)), early };
     };
     // Turning schema validation off halves the run time. crm_verify has already validated the file.
     const unchecked = this.small.cib.replace(/ validate-with="[^"]*"/, ' validate-with="none"');
@@ -182,7 +187,7 @@ export class CrmSimulation implements Scheduler {
     event: ClusterEvent,
     { quorate }: { quorate: boolean },
   ): Promise<PacemakerState> {
-    const conditions = this.running.after(before, event);
+    const conditions = this.running.applyEvent(before, event);
     // A change on a node that is down has no effect until the node returns.
     if ('object' in event && conditions.away.has(event.node) && quorate) {
       const { early: _, ...same } = before;
@@ -206,9 +211,9 @@ export class CrmSimulation implements Scheduler {
   private async settleServices(
     state: SimulatedState,
     quorate = true,
-    left = mostChanges,
+    left = maxSettleRounds,
   ): Promise<SimulatedState> {
-    const changed = left > 0 && this.running.change(state);
+    const changed = left > 0 && this.running.applyServiceChanges(state);
     if (!changed) return state;
     const told = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
     return this.settleServices(
@@ -240,7 +245,7 @@ export class CrmSimulation implements Scheduler {
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
       const known = node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
-      return attributesOn(known, node, conditions);
+      return computeNodeAttributes(known, node, conditions);
     };
     const nodes = part.plan.nodes.map(({ name }) =>
       conditions.away.has(name) ? 'away' : JSON.stringify(getNodeAttributes(name)),
@@ -249,8 +254,8 @@ export class CrmSimulation implements Scheduler {
     const key = [...nodes, quorate, ...injected, ...places].join('|');
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
-      if (silent !== undefined) cib = withReturned(cib, silent, getNodeAttributes(silent));
-      for (const node of told) cib = withAttributes(cib, node, getNodeAttributes(node));
+      if (silent !== undefined) cib = bringNodeBackOnline(cib, silent, getNodeAttributes(silent));
+      for (const node of told) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
       return { ...(await this.simulate(cib, part.plan, injected, quorate)), part };
     };
     const state = part.states.get(key) ?? simulateChange();
@@ -271,6 +276,6 @@ export class CrmSimulation implements Scheduler {
     const file = this.writeStateFile(quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
-    return { placements: placementsIn(output, plan), file };
+    return { placements: parsePlacements(output, plan), file };
   }
 }

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { commentXml, escapeSpacesInValues, isXmlText, quoteXml } from '../../../src/quote-xml.ts';
+import { escapeSpacesInValues, isXmlText, quoteXml, toXmlComment } from '../../../src/quote-xml.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 
@@ -40,7 +40,7 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
   it('takes every comment, and what follows it is no part of it', () => {
     fc.assert(
       fc.property(many, (texts) => {
-        const elements = texts.map((text) => `${commentXml(text)}<b/>`).join('');
+        const elements = texts.map((text) => `${toXmlComment(text)}<b/>`).join('');
         expect(valuesIn(`<a>${elements}</a>`, ['count(/a/b)'])).toEqual([`${texts.length}`]);
       }),
       { numRuns: 3 },
