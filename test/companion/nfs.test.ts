@@ -93,7 +93,10 @@ describe('the translation', () => {
     ]);
     expect(primitives.filter(({ agent }) => agent.includes('kp2pcm'))).toEqual([]);
     expect(primitive('nfs-server')?.attributes['nfs_server_scope']).toBe('nfs-192.0.2.50');
-    expect(plan.files.map(({ path }) => path)).toEqual(['/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf']);
+    expect(plan.files.map(({ path }) => path)).toEqual([
+      '/etc/systemd/system/nfsdcld.service.d/kp2pcm.conf',
+      '/etc/nfs.conf.d/kp2pcm.conf',
+    ]);
     expect(diagnostics.find(({ code }) => code === 'KP354')?.detail).toContain('the VIPs are down too');
     expect(codesOf({ diagnostics }).filter((code) => /^KP(?:355|381|50.)$/.test(code))).toEqual(['KP503']);
   });
