@@ -11,13 +11,15 @@ import { startLineProcess } from './line-process.ts';
 export const vip = '192.0.2.200';
 export const exported = '/data/share';
 
-export const programFile = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+export const locateProgram = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
+/**
+ * Returns a file of the example, with fsid 0 for the export. That makes the export the root of NFS 4. The kernel cannot use
+ * the root directory of a test node for that, because it is an overlay.
+ */
 export function readExample(path: string): string {
-  return readFileSync(
-    new URL(`../../../fixtures/companion/nfs-three-nodes/${path}`, import.meta.url),
-    'utf8',
-  );
+  const file = new URL(`../../../fixtures/companion/nfs-three-nodes/${path}`, import.meta.url);
+  return readFileSync(file, 'utf8').replace(/(?<=fsid(?:=|: ))1\b/, '0');
 }
 
 /** The image of the nodes has no NFS server. Returns the directory with its package, which is downloaded once. */
@@ -70,7 +72,7 @@ export async function installServers(
   }
 }
 
-/** The first server becomes MASTER and mounts the disk. */
+/** Starts the NFS servers and Keepalived. The first server becomes MASTER and mounts the disk. */
 export async function startServers(cluster: LiveCluster, servers: readonly string[]): Promise<void> {
   const [first = ''] = servers;
   for (const node of servers) {
@@ -78,13 +80,13 @@ export async function startServers(cluster: LiveCluster, servers: readonly strin
     await waitForHolder(cluster, vip, first);
   }
   await until(
-    `${first} has mounted the disk`,
+    `${first} exports the disk`,
     30,
-    async () => (await cluster.attempt(first, `test -d ${exported}`)).status === 0,
+    async () => (await cluster.attempt(first, `test -d ${exported} && exportfs -s | grep .`)).status === 0,
   );
 }
 
-/** Its `stop` returns the nodes that have had the disk mounted, one entry for each change. */
+/** Starts watch_mounts.py. `stop` of the result returns the nodes that had the disk mounted, one entry for each change. */
 export function watchMounts(cluster: LiveCluster, servers: readonly string[], disk: string) {
-  return startLineProcess(cluster.inside('python3', programFile('watch_mounts.py'), disk, ...servers));
+  return startLineProcess(cluster.inside('python3', locateProgram('watch_mounts.py'), disk, ...servers));
 }

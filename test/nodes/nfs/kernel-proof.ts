@@ -1,35 +1,22 @@
-// The kernel's NFS server and client across a migration. It needs the kernel of in-kernel.sh.
-import { readFileSync } from 'node:fs';
+// Migrates the kernel's NFS server while clients write files. It runs in the user-mode kernel of in-kernel.sh.
+import { readdirSync } from 'node:fs';
 import { waitForHolder } from '../harness/keepalived-nodes.ts';
 import { harnessFile } from '../harness/keeper-process.ts';
 import { LiveCluster, pause, until } from '../harness/live-cluster.ts';
 import { outputOf } from '../harness/run-command.ts';
 import { say } from '../prove/watch.ts';
-import { exported, installServers, programFile, startServers, vip, watchMounts } from './example-cluster.ts';
-import { startLineProcess } from './line-process.ts';
+import { installServers, startServers, vip, watchMounts } from './example-cluster.ts';
+import { clientNode, type NfsClient, startClient, tableHead } from './nfs-client.ts';
 
 export interface ProofSettings {
   readonly servers: readonly string[];
-  /** Each version has its own client, which writes at least this number of files. */
+  /** For each version of NFS, the number of files that its client writes at least. */
   readonly files: Readonly<Record<string, number>>;
   /** The directory with migrate.sh and the other scripts. */
   readonly scripts: string;
 }
 
-/** What write_files.py prints after an event. */
-interface Written {
-  readonly files: number;
-  readonly longestPauseS: number;
-  readonly errors: number;
-  readonly firstError: string;
-}
-
-const clientNode = 'nfs-client';
-
-/** Locks do not survive this event, so the clients take theirs after it. */
-const restartEvent = 'the restart that MIGRATION.md asks for';
-
-/** Returns what has failed; nothing if the proof succeeds. */
+/** Runs the whole proof and returns its failures. The list is empty if the proof succeeds. */
 export async function proveKernelNfs(settings: ProofSettings): Promise<string[]> {
   await outputOf(['modprobe', '--all', 'loop', 'nfsd', 'nfsv3', 'nfsv4']);
   const cluster = await LiveCluster.boot(`nfs-${process.pid}`, [...settings.servers, clientNode]);
@@ -44,23 +31,27 @@ async function runEvents(
   cluster: LiveCluster,
   { servers, files, scripts }: ProofSettings,
 ): Promise<string[]> {
+  // The client needs no cluster, and each daemon slows the kernel down.
+  await cluster.run(clientNode, 'systemctl stop pacemaker corosync pcsd pcsd-ruby cron');
   const disk = await createDisk(cluster, Object.keys(files));
   await installServers(cluster, servers, disk);
   const mounts = watchMounts(cluster, servers, disk);
   await startServers(cluster, servers);
-  const clients = [];
+  const clients: NfsClient[] = [];
   for (const [version, count] of Object.entries(files))
     clients.push(await startClient(cluster, version, count));
-  const events = listEvents(cluster, servers, scripts);
+  const events = listEvents(cluster, servers, scripts, clients);
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
     say(`== ${event}`);
     await run();
     const [active = ''] = await cluster.holders(vip);
+    say(tableHead);
     for (const client of clients)
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
   }
   for (const client of clients) failures.push(...(await client.readBack()));
+  if (!(await canReleaseDisk(cluster))) failures.push('The disk stays in use after the rollback.');
   const history = await mounts.stop();
   say(`The disk was mounted on: ${history.join(', ')}`);
   return history.some((nodes) => nodes.includes(' '))
@@ -68,7 +59,16 @@ async function runEvents(
     : failures;
 }
 
-/** Returns the device number. Only the nodes mount the disk. */
+/** True if nothing uses the disk after the commands of notify_backup. O_EXCL fails on a device that is mounted anywhere. */
+async function canReleaseDisk(cluster: LiveCluster): Promise<boolean> {
+  const [active = ''] = await cluster.holders(vip);
+  const script = `exportfs -ua
+    for _ in {1..10}; do umount /data && break; sleep 1; done
+    python3 -c 'import os; os.open("/dev/sdb1", os.O_RDONLY | os.O_EXCL)'`;
+  return (await cluster.attempt(active, script)).status === 0;
+}
+
+/** Creates the shared disk with a directory for each version of NFS, and returns its device number. */
 async function createDisk(cluster: LiveCluster, versions: readonly string[]): Promise<string> {
   const script = `cd /run/cluster
     mkdir -p ${versions.map((version) => `content/share/${version}`).join(' ')}
@@ -78,17 +78,28 @@ async function createDisk(cluster: LiveCluster, versions: readonly string[]): Pr
   return (await outputOf(cluster.inside('bash', '-ec', script))).trim();
 }
 
-function listEvents(cluster: LiveCluster, servers: readonly string[], scripts: string) {
+function listEvents(
+  cluster: LiveCluster,
+  servers: readonly string[],
+  scripts: string,
+  clients: readonly NfsClient[],
+) {
   const [first = '', second = ''] = servers;
   const runScript = async (command: string): Promise<void> => {
     const words = cluster.enter(first, 'bash', '-c', `cd /exchange/migration && bash ${command} --yes 2>&1`);
-    // The run takes many minutes, so its output is shown at once.
+    // A script takes many minutes, so its output is shown while it runs.
     await outputOf(['bash', '-c', '"$@" >>"/proc/$PPID/fd/1"', 'bash', ...words]);
   };
   const migrate = async (): Promise<void> => {
     await cluster.network(`cp -r '${scripts}' /run/cluster/exchange/migration`);
     await cluster.write(first, '/root/password', 'password\n', '600');
     await runScript('migrate.sh --password-file /root/password');
+  };
+  // Locks do not survive this restart, as MIGRATION.md states.
+  const restart = async (): Promise<void> => {
+    for (const client of clients) client.unlock();
+    await cluster.run(first, 'pcs resource restart nfs-server');
+    for (const client of clients) client.lock();
   };
   const move = async (): Promise<void> => {
     await cluster.run(first, `crm_standby --node ${first} --update on`);
@@ -99,82 +110,37 @@ function listEvents(cluster: LiveCluster, servers: readonly string[], scripts: s
     await cutPower(cluster, second);
     await waitForHolder(cluster, vip, first);
     await cluster.run(first, 'crm_resource --wait');
-    say((await cluster.run(first, `stonith_admin --history ${second}`)).trim());
+    say((await cluster.run(first, `stonith_admin --history ${second} | grep successful`)).trim());
     await cluster.powerOn(second);
     await until(`${second} is in the cluster again`, 120, async () => {
       await pause(2000);
       return (await cluster.run(first, 'crm_mon -1')).includes(`Online: [ ${servers.join(' ')} ]`);
     });
     await cluster.run(first, 'crm_resource --wait');
+    await runScript('check.sh');
   };
   return [
     ['migrate.sh', migrate],
-    [restartEvent, () => cluster.run(first, 'pcs resource restart nfs-server')],
+    ['the restart that MIGRATION.md asks for', restart],
     ['a planned move', move],
     ['the active node dies, is fenced and returns', kill],
     ['rollback.sh', () => runScript('rollback.sh')],
   ] as const;
 }
 
-/** All nodes share one kernel. The threads of a dead node's NFS server would survive in it, and keep their locks. */
+/**
+ * Switches a node off. All nodes share one kernel, in which the node's NFS threads, locks and mount would survive. The
+ * function removes them too, and fails if the file system is still mounted afterwards.
+ */
 async function cutPower(cluster: LiveCluster, node: string): Promise<void> {
-  await cluster.network(`'${harnessFile('inside.sh')}' power-off ${node}
+  const inside = `'${harnessFile('inside.sh')}'`;
+  await cluster.network(`${inside} cable ${node} down
+    ${inside} enter ${node} sh -c 'echo /data >/proc/fs/nfsd/unlock_filesystem'
+    ${inside} power-off ${node}
     nsenter --net=/run/netns/${node} unshare --mount sh -ec 'mount -t nfsd nfsd /proc/fs/nfsd; echo 0 >/proc/fs/nfsd/threads'`);
-}
-
-async function startClient(cluster: LiveCluster, version: string, files: number) {
-  const [program, mountPoint] = ['/root/write_files.py', `/mnt/${version}`];
-  const mount = `mount -t nfs -o vers=${version},hard ${vip}:${exported}/${version} ${mountPoint}`;
-  await cluster.write(clientNode, program, readFileSync(programFile('write_files.py'), 'utf8'));
-  await cluster.run(clientNode, `systemctl start rpc-statd.service; mkdir ${mountPoint}; ${mount}`);
-  const writer = startLineProcess(cluster.enter(clientNode, 'python3', program, 'write', mountPoint));
-  await writer.readLine();
-  let total = 0;
-  let hasLock = false;
-  return {
-    /** @param share of all files, which is written by the end of the event */
-    async finishEvent(event: string, share: number, active: string): Promise<string[]> {
-      if (event === restartEvent) {
-        writer.writeLine('lock');
-        hasLock = true;
-      }
-      writer.writeLine(`${Math.ceil(files * share)}`);
-      const written: Written = JSON.parse(await writer.readLine());
-      const isLost = hasLock && !(await isLockedOnServer(cluster, active, `${exported}/${version}/journal`));
-      const cells = [
-        version,
-        event,
-        written.files - total,
-        written.errors,
-        `${written.longestPauseS.toFixed(1)} s`,
-      ];
-      say(`| ${cells.join(' | ')} | ${isLost ? 'lost' : hasLock ? 'held' : '–'} |`);
-      total = written.files;
-      return [
-        ...(written.errors > 0 ? [`NFS ${version}, ${event}: ${written.firstError}`] : []),
-        ...(isLost ? [`NFS ${version}, ${event}: the lock is lost.`] : []),
-      ];
-    },
-    /** A new mount has nothing in its cache. */
-    async readBack(): Promise<string[]> {
-      await writer.stop();
-      const script = `umount ${mountPoint}; ${mount}; python3 ${program} read ${mountPoint} ${total}`;
-      const damaged = Number(await cluster.run(clientNode, script));
-      say(`NFS ${version}: ${total} files written, ${total - damaged} read back intact.`);
-      return damaged === 0 ? [] : [`NFS ${version}: ${damaged} files are missing or wrong.`];
-    },
-  };
-}
-
-/** Asks the server's kernel with F_GETLK, which takes no lock itself. A client of NFS 3 may need some seconds to reclaim. */
-async function isLockedOnServer(cluster: LiveCluster, node: string, path: string): Promise<boolean> {
-  const program = `import fcntl, struct, sys, time
-request = struct.pack("hhqqi", fcntl.F_WRLCK, 0, 0, 0, 0)
-with open(sys.argv[1], "a") as file:
-    for _ in range(30):
-        if struct.unpack("hhqqi", fcntl.fcntl(file, fcntl.F_GETLK, request))[0] == fcntl.F_WRLCK:
-            sys.exit(0)
-        time.sleep(1)
-sys.exit(1)`;
-  return (await cluster.attempt(node, `python3 - ${path}`, program)).status === 0;
+  await until(
+    `the kernel has dropped the mount of ${node}`,
+    5,
+    async () => readdirSync('/proc/fs/ext4').length === 0,
+  );
 }

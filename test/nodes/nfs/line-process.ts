@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
-/** A program that runs in the background, is controlled by lines, and ends with its standard input. */
+/** Starts a program in the background. It reads and prints lines, and exits when its standard input is closed. */
 export function startLineProcess([program = '', ...words]: readonly string[]) {
   const child = spawn(program, words, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -12,7 +12,7 @@ export function startLineProcess([program = '', ...words]: readonly string[]) {
       if (done) throw new Error(`${words.at(-1)}: the program has ended.`);
       return value;
     },
-    /** Returns the lines that have not been read. */
+    /** Closes the standard input, and returns the lines of output that have not been read yet. */
     async stop(): Promise<string[]> {
       child.stdin.end();
       const rest: string[] = [];

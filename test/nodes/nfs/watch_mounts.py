@@ -1,6 +1,7 @@
 """watch_mounts.py MAJOR:MINOR NODE...: prints the nodes that have the device mounted, a line for each change.
 
-It runs beside the test nodes. The kernel wakes it at every mount and unmount in a node. It ends with its standard input.
+The program runs outside of the test nodes. The kernel wakes it at every mount and unmount in a node. It exits when its
+standard input is closed.
 """
 import select
 import sys
@@ -13,7 +14,7 @@ poller.register(sys.stdin, select.POLLIN)
 
 
 def find_table_path(node: str) -> Optional[str]:
-    """None if the node is switched off."""
+    """Returns the path of the node's mount table, or None if the node is switched off."""
     try:
         with open("/run/cluster/nodes/{}/pid".format(node)) as file:
             return "/proc/{}/mountinfo".format(int(file.read()))

@@ -1,9 +1,13 @@
-"""write_files.py write|read DIRECTORY [FILES]: the NFS client of the proof.
+"""write_files.py write|read DIRECTORY FILES: the NFS client of the proof.
 
-`write` prints `started` and writes numbered files without a break. The line `lock` on standard input makes it lock a
-journal file. Any other line is a number of files. The program reaches that number at full speed, appends to the
-journal, and prints a line of JSON about the time since the previous line. `read` prints how many of FILES files are
-missing or have the wrong content.
+`write` prints `started` and then writes numbered files, at a pace that grows with FILES. It reads commands from standard
+input:
+
+  lock, unlock   locks or unlocks a journal file
+  a number       writes files at full speed until there are that many, appends to the journal, and prints a line of JSON
+                 about the time since the previous number
+
+`read` prints how many of the first FILES files are missing or have the wrong content.
 """
 import fcntl
 import json
@@ -13,7 +17,8 @@ import sys
 import time
 from typing import Dict, List
 
-FILES_PER_BATCH = 20
+# At this pace, the planned number of files would take 1,000 seconds.
+BATCHES = 10000
 SECONDS_BETWEEN_BATCHES = 0.1
 
 
@@ -29,7 +34,7 @@ class Writer:
         self.journal = os.open("journal", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 
     def write_next_file(self) -> None:
-        """A file that fails is not written again, so `read` reports it too."""
+        """Writes one file. After an error the file is not written again, so `read` reports it too."""
         self.files += 1
         started = time.monotonic()
         try:
@@ -61,14 +66,14 @@ class Writer:
         return result
 
 
-def write_files() -> None:
+def write_files(planned_files: int) -> None:
     writer = Writer()
     # A buffer would hide the next line from select.
     commands = open(0, "rb", buffering=0)
     print("started", flush=True)
     while True:
         if not select.select([commands], [], [], SECONDS_BETWEEN_BATCHES)[0]:
-            for _ in range(FILES_PER_BATCH):
+            for _ in range(max(1, planned_files // BATCHES)):
                 writer.write_next_file()
             continue
         line = commands.readline().decode()
@@ -76,6 +81,8 @@ def write_files() -> None:
             return
         if line == "lock\n":
             fcntl.lockf(writer.journal, fcntl.LOCK_EX)
+        elif line == "unlock\n":
+            fcntl.lockf(writer.journal, fcntl.LOCK_UN)
         else:
             print(json.dumps(writer.finish_phase(int(line))), flush=True)
 
@@ -93,6 +100,6 @@ def is_intact(number: int) -> bool:
 
 os.chdir(sys.argv[2])
 if sys.argv[1] == "write":
-    write_files()
+    write_files(int(sys.argv[3]))
 else:
     print(sum(not is_intact(number) for number in range(1, int(sys.argv[3]) + 1)))
