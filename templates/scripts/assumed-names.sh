@@ -68,7 +68,7 @@ match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
   set_node_names "${names[@]}"
 }
 
-# Prints an empty line if the clue fits this node.
+# Prints an empty line if this node has the given IP address, or the given priority in keepalived.conf.
 node_print_if_clue_matches() { # "address ADDRESS" or "priority INSTANCE NUMBER"
   if [[ $1 == address* ]]; then
     if [[ -n $(ip -o addr show to "${1#* }") ]]; then echo; fi

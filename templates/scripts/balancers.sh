@@ -25,7 +25,8 @@ node_exclude_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
   if [[ ! -e /proc/net/ip_vs ]] || ! known=$(ipvsadm --save -n 2>/dev/null); then patience=0; fi
   # With inhibit_on_failure, a failed server has the weight 0. A starting Keepalived does not change that weight.
-  sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1 has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/p' <<<"${known:-}"
+  sed -nE 's/^-a .* -r ([^ ]+) .*-w 0( .*)?$/\1/p' <<<"${known:-}" |
+    sed 's/$/ has the weight 0. If it keeps that weight after it recovers: ipvsadm --edit-server/'
   "$@" &
   pid=$!
   while ((patience > 0)); do

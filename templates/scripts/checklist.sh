@@ -31,7 +31,7 @@ check_vips() {
   done
   for resource in "${former_vips[@]}"; do
     for node in ${holders[$resource]:-}; do
-      # Clients may use it, so no command that deletes it is advised.
+      # The message suggests no command to delete the VIP, because clients may still use it.
       not_ok "$resource of an earlier plan is still on $node (${facts["$node has $resource"]}), and will not move."
     done
   done

@@ -11,7 +11,7 @@ list_groups_without_vip() {
   done | sort -u
 }
 
-# All resources of such a group must run, and on the same node.
+# All resources of a group without a VIP must be running on the same node.
 check_groups_without_vip() {
   local group id places
   for group in $(list_groups_without_vip); do

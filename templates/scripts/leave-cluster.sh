@@ -167,7 +167,7 @@ apply_cluster_action() {
       say "The cluster keeps running without the VIPs. Its properties stay as they were set."
       ;;
     stop)
-      # It fails when a node cannot be reached; the others must stop anyway.
+      # pcs cluster stop fails if a node is unreachable. systemctl then stops the cluster on the other nodes.
       if [[ -n $control_node ]]; then
         clear_manual_moves
         run on_node "$control_node" pcs cluster stop --all ||

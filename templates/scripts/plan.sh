@@ -3,14 +3,14 @@
 # The table `plan` has the keys below. A VIP is an entry of `resources` or `former_vips`. Lists are separated by spaces.
 #   agent ID, group ID, property NAME, score GROUP NODE: as in the pcs commands. avoids ID NODE: yes for a ban.
 #   members GROUP: its VIPs. stays GROUP: yes if it does not fail back. delay GROUP: its preempt_delay in seconds.
-#   address VIP: its name in messages. place VIP NODE: its interface and prefix, as eth0/24. key VIP NODE: its lookup
-# key.
-#   resource KEY NODE: the VIP. noted NODE IP PLACE: yes if a plan put the address there, so that it may be removed.
+#   address VIP: its name in messages. place VIP NODE: its interface and prefix, such as eth0/24.
+#   key VIP NODE: the text under which the node reports the VIP. resource KEY NODE: the VIP for such a key.
+#   noted NODE IP PLACE: yes if a plan has put the address there. No other address is ever removed.
 #   watched: the attributes and services that decide where groups run. tracker ITEM: the resource behind such an item.
 #   bad ITEM: the value that means failure. needed ITEM: the groups that cannot run without the item.
 #   properties: their names. other_ids: the IDs of alerts and fencing levels. debian, fedora: the packages to install.
-#   checked_units, notified_units: units that replace checks or notify scripts. balancers, balanced_by: see
-# balances_load.
+#   checked_units, notified_units: the systemd units that replace checks, and those that replace notify scripts.
+#   balancers: the nodes that run IPVS. balanced_by: the program that checks their real servers.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
 # parameter_of has the keys `ID NAME` and `ID NAME@NODE`. leaving maps a VIP to the kind of interface that it leaves.

@@ -1,4 +1,4 @@
-# In the failover test, a node with preempt_delay takes its groups back only after that time.
+# The failover test has to wait, because a node with preempt_delay takes its groups back only after that delay.
 wait_for_failback() { # GROUP NODE
   local left first=${plan["members $1"]%%[ /]*}
   if [[ $(find_preferred_node "$1") != "$2" ]]; then return 0; fi

@@ -1,4 +1,4 @@
-# Checks one node, and changes nothing. Each line of output begins with `say`, `warn` or `problem`, followed by the message.
+# Checks one node without changing it. Each line of output is `say`, `warn` or `problem`, followed by a message.
 node_preflight() { # VARIABLES
   local name version text open='trusted .{1,10}active|high-availability|540[45]'
   eval "$1"
@@ -17,8 +17,8 @@ node_preflight() { # VARIABLES
     echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${text:-HIGHAVAILABILITY-REPO}"
   fi
   if text=$(firewall-cmd --list-all-zones 2>/dev/null) && [[ ! $text =~ $open ]]; then
-    echo "warn firewalld is running, and no zone allows the service high-availability. Run: firewall-cmd" \
-      "--add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
+    echo "warn firewalld is running, and no zone allows the service high-availability. Run:" \
+      "firewall-cmd --add-service=high-availability; firewall-cmd --permanent --add-service=high-availability"
   # After a reboot, the zone `trusted` is active only if it is the default zone or has interfaces or sources.
   elif [[ -n $text && $(firewall-cmd --get-default-zone 2>/dev/null) != trusted ]] &&
     text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&

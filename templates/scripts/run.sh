@@ -115,7 +115,7 @@ run_described() { # DESCRIPTION COMMAND...
 # Parts of the script add their functions to these hooks, which are listed by the time at which they run.
 #   Start: more_usage, after_options. Preflight: preflight, before_stop. Cluster step: cluster_ready.
 #   Cutover: before_stop and after_stop (of Keepalived), simulate_options (prints options for crm_simulate),
-# when_managed.
+#     when_managed (Pacemaker manages the VIPs; it also runs after an interrupted cutover).
 #   Checks: place_checks (they also run while a node is on standby), more_checks.
 #   Rollback: before_return (of the VIPs), holders_started (Keepalived runs on the active nodes), after_return, at_end.
 declare -A hooks=([preflight]='' [cluster_ready]='' [before_stop]='' [after_stop]='' [when_managed]=''

@@ -66,7 +66,7 @@ node_find_foreground_scripts() { # UNIT
 # Prints a problem if the check fails now, or would fail without Keepalived.
 node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
   local words file status=0 user=${3:-root}
-  # kp2pcm has quoted each word of the command.
+  # eval is safe here, because kp2pcm has quoted each word of the command.
   eval "words=($2)"
   if [[ -z $3 ]] && id -u keepalived_script &>/dev/null; then user=keepalived_script; fi
   file=$(type -P -- "${words[0]}") || return 0

@@ -219,7 +219,7 @@ describe('the notes of the nodes', () => {
     const { output } = world.call(
       'migrate.sh',
       `eval "there_$(declare -f node_describe_state)"
-node_describe_state() { there_node_find_notes "$STUB_WORLD/$STUB_NODE/cluster"; }
+node_describe_state() { there_node_describe_state "$STUB_WORLD/$STUB_NODE/cluster"; }
 this_node=lb1 reachable_nodes=(lb1 lb2)
 find_newest_state
 echo "\${newest[node]} \${newest[plan]}"`,
