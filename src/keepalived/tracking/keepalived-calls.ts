@@ -2,7 +2,8 @@ import type { VirtualServer } from '../lvs/virtual-server.ts';
 import type { ActingScript, KeepalivedCall, NodeConfiguration, NotifyScript } from '../node-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 
-// node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh has the same expressions, for the files on the nodes. One test asks both.
+// The shell function node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh applies the same regular
+// expressions to the scripts on the nodes. A test checks that both give the same results.
 
 /** The replacements that reduce a shell line to the commands that it runs. \x27 is a single quote. */
 const rewritings = [
