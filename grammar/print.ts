@@ -19,7 +19,7 @@ export function printConfiguration({ statements }: ConfigurationAst, { indent = 
  * Joins words into a line, and quotes those that were quoted or need quotes. The words must not contain a double quote,
  * a line feed or a NUL.
  */
-export function lineOfWords(words: readonly Word[]): string {
+export function joinWordsIntoLine(words: readonly Word[]): string {
   return words
     .map(({ value, quoted }, index) => {
       const must =

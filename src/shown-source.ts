@@ -1,6 +1,6 @@
 import type { NodeText } from '../grammar/reader/read-node.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
-import { maskedSecret, withoutCommandPasswords } from './keepalived/secrets.ts';
+import { maskCommandPasswords, maskedSecret } from './keepalived/secrets.ts';
 import type { ShownSource } from './translation.ts';
 
 /** Matches a password keyword and the value after it. Common misspellings of the keyword match too. */
@@ -29,7 +29,7 @@ export function maskSources(
     lines: text
       .split(/\r?\n/)
       .map((line) => line.slice(0, shownCharacters).replace(secretLine, `$1${maskedSecret}`))
-      .map((line) => mask(withoutCommandPasswords(line))),
+      .map((line) => mask(maskCommandPasswords(line))),
   }));
 }
 

@@ -5,13 +5,13 @@ import {
   trackWeights,
 } from '../../grammar/directives/entries.ts';
 import {
-  missingWordInWords,
+  describeEntryOption,
+  describeMissingValue,
+  describeRange,
+  describeSyntax,
+  listKeywordsWithPaths,
   type PlacedKeyword,
-  placedKeywords,
-  rangeInWords,
   rootTable,
-  shapeInWords,
-  tokenInWords,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable, EntryKind } from '../../grammar/directives/spec.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
@@ -20,7 +20,7 @@ import { type Blocks, markdownTable } from './marked-blocks.ts';
 
 /** Returns the tables of docs/keywords.md: one for each block, in the order of the grammar, and one for each kind of list entry. */
 export function keywordBlocks(): Blocks {
-  const all = placedKeywords();
+  const all = listKeywordsWithPaths();
   const blocks = all.filter(({ spec }) => spec.children !== undefined);
   const sections = blocks.map(({ path, spec }) =>
     [
@@ -47,11 +47,11 @@ function linkTo(heading: string): string {
 
 function keywordTable(table: DirectiveTable, block: readonly string[]): string {
   const rows = table.map((spec) => [
-    `\`${shapeInWords(spec)}\``,
-    escapeMarkdown(rangeInWords(spec) ?? ''),
+    `\`${describeSyntax(spec)}\``,
+    escapeMarkdown(describeRange(spec) ?? ''),
     escapeMarkdown(spec.default ?? ''),
     describeReleases(spec),
-    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${describeMissingValue(spec)}${describeWeights(spec)}${spec.children ? '' : notesOf(spec)}`,
+    `${escapeMarkdown(spec.meaning)}${describeAlias(spec)}${describeRepetition(spec)}${formatMissingValueRemark(spec)}${describeWeights(spec)}${spec.children ? '' : notesOf(spec)}`,
     outcomeCell([...block, spec.keyword]),
   ]);
   return markdownTable(['Keyword', 'Range', 'Default', 'Since', 'Meaning', 'In Pacemaker'], rows);
@@ -74,8 +74,8 @@ function describeRepetition({ body, repeat }: DirectiveSpec): string {
 }
 
 /** Returns a remark if Keepalived ignores the keyword without its value. For most keywords it exits instead. */
-function describeMissingValue(spec: DirectiveSpec): string {
-  const ignored = spec.body === 'nothing' && spec.minArgs === 0 && missingWordInWords(spec) !== undefined;
+function formatMissingValueRemark(spec: DirectiveSpec): string {
+  const ignored = spec.body === 'nothing' && spec.minArgs === 0 && describeMissingValue(spec) !== undefined;
   return ignored ? ' *Ignored without a value.*' : '';
 }
 
@@ -97,7 +97,10 @@ function toSentence(text: string): string {
 
 function entrySection(kind: EntryKind, shape: EntryShape, all: readonly PlacedKeyword[]): string {
   const lists = all.filter(({ spec }) => spec.entry === kind).map(({ path }) => `\`${path.join('/')}\``);
-  const rows = shape.tokens.map((token) => [`\`${token.shape}\``, escapeMarkdown(tokenInWords(token))]);
+  const rows = shape.tokens.map((token) => [
+    `\`${token.shape}\``,
+    escapeMarkdown(describeEntryOption(token)),
+  ]);
   return [
     `### ${kind.charAt(0).toUpperCase()}${kind.slice(1).replaceAll('-', ' ')}`,
     `In ${lists.join(', ')}: \`${shape.form}\``,
@@ -123,7 +126,7 @@ function noteOf(path: readonly string[]): string {
 
 /** The keywords that share each note. A note is named after its first keyword, so that adding a note changes no other row. */
 const notes = groupedBy(
-  placedKeywords().map(({ path }) => path),
+  listKeywordsWithPaths().map(({ path }) => path),
   noteOf,
 );
 

@@ -1,4 +1,4 @@
-import { lookUp, rootTable } from '../../grammar/directives/index.ts';
+import { lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 
 /** Returns the keywords in the path of an outcome, or undefined if a name with a slash makes the path ambiguous. */
@@ -7,7 +7,7 @@ export function keywordsOf(path: string): string[] | undefined {
   let table: DirectiveTable | undefined = rootTable;
   for (const part of path.split('/')) {
     if (!table) return undefined;
-    const spec: DirectiveSpec | undefined = lookUp(table, part.split(' ')[0] ?? '');
+    const spec: DirectiveSpec | undefined = lookUpKeyword(table, part.split(' ')[0] ?? '');
     if (!spec) return undefined;
     keywords.push(spec.keyword);
     // The rest of the path is an entry of a list, which counts under the keyword of that list.

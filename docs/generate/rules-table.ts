@@ -1,4 +1,4 @@
-import { placedKeywords } from '../../grammar/directives/index.ts';
+import { listKeywordsWithPaths } from '../../grammar/directives/index.ts';
 import { firstStageRules, secondStageRules } from '../../src/mapping/rules.ts';
 import type { Origin, Plan } from '../../src/plan/plan.ts';
 import { keywordsOf } from './keywords-of.ts';
@@ -44,7 +44,7 @@ function renderRulesTable(
   elements: ReadonlyMap<string, ReadonlySet<string>>,
   handled: ReadonlySet<string>,
 ): string {
-  const paths = placedKeywords().map(({ path }) => path);
+  const paths = listKeywordsWithPaths().map(({ path }) => path);
   const rows = [...firstStageRules, ...secondStageRules].map(({ name, sentence }) => [
     `\`${name}\``,
     sentence,

@@ -1,4 +1,4 @@
-import { lookUp, rootTable } from '../directives/index.ts';
+import { lookUpKeyword, rootTable } from '../directives/index.ts';
 import type { DirectiveTable } from '../directives/spec.ts';
 import type { Span } from '../source/diagnostic.ts';
 
@@ -91,11 +91,11 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
       if (stack.length === 1) return [];
       stack.pop();
     } else if (line === '{') {
-      const spec = last && lookUp(stack.at(-1)?.table ?? [], last.words[0].value);
+      const spec = last && lookUpKeyword(stack.at(-1)?.table ?? [], last.words[0].value);
       stack.push({ table: spec?.children ?? [], ...(last && { head: last }) });
     } else {
       const keyword = line.words[0].value;
-      const home = stack.findLastIndex(({ table }) => lookUp(table, keyword));
+      const home = stack.findLastIndex(({ table }) => lookUpKeyword(table, keyword));
       if (home >= 0 && home < stack.length - 1) {
         const open = stack.splice(home + 1).flatMap(({ head }) => head ?? []);
         const owner = stack[home]?.head;
@@ -120,9 +120,10 @@ export function findBlockClosedTooEarly(
   for (let index = place - 1; index >= 0; index--) {
     const statement = statements[index];
     if (statement?.kind !== 'directive') return undefined;
-    const spec = lookUp(rootTable, statement.words[0].value);
+    const spec = lookUpKeyword(rootTable, statement.words[0].value);
     if (spec) {
-      const isOwner = next !== undefined && lookUp(spec.children ?? [], next.words[0].value) !== undefined;
+      const isOwner =
+        next !== undefined && lookUpKeyword(spec.children ?? [], next.words[0].value) !== undefined;
       return isOwner && statement.block?.close ? statement : undefined;
     }
     next = statement;

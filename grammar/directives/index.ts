@@ -12,7 +12,11 @@ const indexes = new WeakMap<DirectiveTable, ReadonlyMap<string, DirectiveSpec>>(
  * Returns the table row of a keyword, or undefined if the given release does not support the keyword in this block. If
  * no release is given, keywords of all releases are found.
  */
-export function lookUp(table: DirectiveTable, keyword: string, release?: Release): DirectiveSpec | undefined {
+export function lookUpKeyword(
+  table: DirectiveTable,
+  keyword: string,
+  release?: Release,
+): DirectiveSpec | undefined {
   let index = indexes.get(table);
   if (!index) {
     index = new Map(table.map((spec) => [spec.keyword, spec]));
@@ -57,10 +61,10 @@ export interface PlacedKeyword {
 }
 
 /** Returns every keyword of keepalived.conf with its path, in the order of the keyword tables. */
-export function placedKeywords(table = rootTable, block: readonly string[] = []): PlacedKeyword[] {
+export function listKeywordsWithPaths(table = rootTable, block: readonly string[] = []): PlacedKeyword[] {
   return table.flatMap((spec) => {
     const path = [...block, spec.keyword];
-    return [{ path, spec }, ...placedKeywords(spec.children ?? [], path)];
+    return [{ path, spec }, ...listKeywordsWithPaths(spec.children ?? [], path)];
   });
 }
 
@@ -96,7 +100,7 @@ export function findEquivalentKeyword(
   table: DirectiveTable,
   release: Release,
 ): string | undefined {
-  const thing = lookUp(table, word)?.aliasOf ?? word;
+  const thing = lookUpKeyword(table, word)?.aliasOf ?? word;
   const known = table.filter((spec) => spec.keyword !== word && isSupportedByRelease(release, spec));
   const renamed = known.find(({ keyword, aliasOf = keyword }) => aliasOf === thing);
   if (renamed) return renamed.keyword;
@@ -118,7 +122,7 @@ export function findEquivalentKeyword(
  */
 export function suggestKeyword(word: string, table: DirectiveTable, release?: Release): string | undefined {
   const meant = entryIn(misprintedKeywords, word);
-  if (meant !== undefined && lookUp(table, meant, release)) return meant;
+  if (meant !== undefined && lookUpKeyword(table, meant, release)) return meant;
   const known = table.filter((spec) => release === undefined || isSupportedByRelease(release, spec));
   return findNearestKeyword(word, known)?.keyword;
 }
@@ -131,8 +135,8 @@ let everywhere: readonly PlacedKeyword[] | undefined;
  * If the word is not a keyword of any block, the function returns the blocks of the most similar keyword. It returns an
  * empty list if no keyword is similar.
  */
-export function suggestElsewhere(word: string, release?: Release) {
-  everywhere ??= placedKeywords();
+export function findBlocksWithKeyword(word: string, release?: Release) {
+  everywhere ??= listKeywordsWithPaths();
   const known = everywhere.filter(({ spec }) => release === undefined || isSupportedByRelease(release, spec));
   const blocksWithKeyword = (keyword: string) =>
     known.flatMap(({ path, spec }) =>
@@ -213,21 +217,21 @@ function computeEditDistance(a: string, b: string, limit: number): number {
 }
 
 /** Describes the syntax of a keyword in the style of a manual page: `vrrp_instance <NAME> { … }`. */
-export function shapeInWords({ keyword, args, body }: DirectiveSpec): string {
+export function describeSyntax({ keyword, args, body }: DirectiveSpec): string {
   return [keyword, args, body === 'nothing' ? undefined : '{ … }']
     .filter((part) => part !== undefined)
     .join(' ');
 }
 
 /** Describes the valid values of a keyword, such as `1..255`. Returns undefined if there are no limits. */
-export function rangeInWords({ limits, range }: DirectiveSpec): string | undefined {
+export function describeRange({ limits, range }: DirectiveSpec): string | undefined {
   const numbers =
     limits && (limits[1] === undefined ? `at least ${limits[0]}` : `${limits[0]}..${limits[1]}`);
   return [numbers, range].filter((part) => part !== undefined).join('; ') || undefined;
 }
 
 /** Describes what Keepalived does if the keyword appears twice. */
-export function repeatInWords({ repeat, body }: DirectiveSpec): string {
+export function describeRepetition({ repeat, body }: DirectiveSpec): string {
   if (repeat === 'adds-up') return body === 'block' ? 'each block is used' : 'all of them are used';
   return repeat === 'last-wins'
     ? 'the last one is used'
@@ -235,13 +239,13 @@ export function repeatInWords({ repeat, body }: DirectiveSpec): string {
 }
 
 /** Describes what Keepalived does if the keyword has no value. Returns undefined if no value is needed. */
-export function missingWordInWords({ args, minArgs }: DirectiveSpec): string | undefined {
+export function describeMissingValue({ args, minArgs }: DirectiveSpec): string | undefined {
   if (minArgs > 0) return 'Keepalived exits';
   return args?.startsWith('<') ? 'Keepalived logs the line and ignores it' : undefined;
 }
 
 /** Describes which releases of Keepalived support a keyword. */
-export function releasesInWords({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
+export function describeReleases({ since, until }: Pick<DirectiveSpec, 'since' | 'until'>): string {
   const from = since.startsWith('<=')
     ? `${since.slice(2)} or before`
     : since.startsWith('>')
@@ -251,7 +255,7 @@ export function releasesInWords({ since, until }: Pick<DirectiveSpec, 'since' | 
 }
 
 /** Describes an option of a list entry: its meaning, its default and the release that introduced it. */
-export function tokenInWords({ meaning, default: standard, since }: EntryToken): string {
+export function describeEntryOption({ meaning, default: standard, since }: EntryToken): string {
   const facts = [standard && `default: ${standard}`, since && `since ${since}`].filter(Boolean);
   return facts.length === 0 ? meaning : `${meaning} (${facts.join('; ')})`;
 }

@@ -153,11 +153,11 @@ export function reportSelfReference(
 /** Returns the name of a self-referencing definition that the line uses, directly or through other definitions. */
 function findDefinitionCycle(line: string, definitions: DefinitionScope['definitions']): string | undefined {
   const everyUse = new RegExp(definitionUsePattern, 'g');
-  const namesIn = (texts: readonly string[]) =>
+  const listUsedNames = (texts: readonly string[]) =>
     texts.flatMap((text) => [...text.matchAll(everyUse)].map((match) => match[1] ?? match[3] ?? ''));
   const states = new Map<string, 'open' | 'done'>();
   // The search keeps its own stack, because a chain of definitions can be deeper than the call stack.
-  const path = [{ name: '', unvisited: namesIn([line]) }];
+  const path = [{ name: '', unvisited: listUsedNames([line]) }];
   for (let top = path.at(-1); top; top = path.at(-1)) {
     const name = top.unvisited.pop();
     if (name === undefined) {
@@ -166,7 +166,7 @@ function findDefinitionCycle(line: string, definitions: DefinitionScope['definit
     } else if (states.get(name) === 'open') return name;
     else if (!states.has(name)) {
       states.set(name, 'open');
-      path.push({ name, unvisited: namesIn(definitions.get(name) ?? []) });
+      path.push({ name, unvisited: listUsedNames(definitions.get(name) ?? []) });
     }
   }
   return undefined;

@@ -1,5 +1,10 @@
 import { type Diagnostic, type Reported, report, type Span } from '../source/diagnostic.ts';
-import { binaryFormInWords, type FileContent, type FileTree, type Unreadable } from '../source/file-tree.ts';
+import {
+  describeBinaryFormat,
+  type FileContent,
+  type FileTree,
+  type Unreadable,
+} from '../source/file-tree.ts';
 import { entryIn } from '../source/grouped.ts';
 import { isAtLeast, type Release } from '../source/release.ts';
 import { expandBraces } from './definitions.ts';
@@ -24,7 +29,7 @@ type Unread = Exclude<FileContent, { readonly kind: 'text' }>;
 function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
   if (link !== undefined)
     return `is a link to ${link}, which ${kind === 'missing' ? 'was not copied' : reasons[kind]}`;
-  if (form) return `cannot be read: it is ${binaryFormInWords(form).name}`;
+  if (form) return `cannot be read: it is ${describeBinaryFormat(form).name}`;
   return mode === undefined ? reasons[kind] : `${reasons[kind]}: its mode is ${mode}`;
 }
 
@@ -32,7 +37,7 @@ function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
 function suggestRemedy({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
-  if (form) return binaryFormInWords(form).remedy;
+  if (form) return describeBinaryFormat(form).remedy;
   if (kind === 'forbidden') return 'make it readable for kp2pcm (chmod, or a copy), and translate again';
   return kind === 'binary' || kind === 'too-large' ? 'replace it with an intact copy' : undefined;
 }

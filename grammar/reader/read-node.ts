@@ -91,7 +91,7 @@ export const readByParentOnly = new Set([
  * diagnostic.
  */
 export function readNode(request: ReadRequest): Reported<NodeText> {
-  return new LineReader(request).read();
+  return new LineReader(request).readAllLines();
 }
 
 class LineReader {
@@ -121,7 +121,7 @@ class LineReader {
     this.release = request.release ?? defaultRelease;
   }
 
-  read(): Reported<NodeText> {
+  readAllLines(): Reported<NodeText> {
     const main = openMainFile(this.request.path, this.request.files, this.release);
     this.diagnostics.push(...main.diagnostics);
     if (main.value) this.pushFiles([main.value], false);

@@ -53,7 +53,9 @@ export interface Finding {
  * Keepalived failover.
  * @throws SyntaxError if a definition has another form
  */
-export function findings<Name extends string>(texts: Readonly<Record<Name, string>>): Record<Name, Finding> {
+export function defineFindings<Name extends string>(
+  texts: Readonly<Record<Name, string>>,
+): Record<Name, Finding> {
   const entries = Object.entries<string>(texts).map(([name, text]) => {
     const [, code, severity, today, title, explanation] =
       /^(KP\d{3}) (error|warning|note)( today)?: (.+)\n +(.+)$/.exec(text) ?? [];

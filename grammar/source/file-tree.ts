@@ -178,6 +178,6 @@ const forms = {
 
 export type BinaryForm = keyof typeof forms;
 
-export function binaryFormInWords(form: BinaryForm) {
+export function describeBinaryFormat(form: BinaryForm) {
   return forms[form];
 }

@@ -2,7 +2,7 @@ import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { similarWord } from '../../grammar/directives/index.ts';
 import type { AbsoluteIncludes } from '../../grammar/reader/includes.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { binaryFormInWords, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
+import { describeBinaryFormat, type FileContent, type Unreadable } from '../../grammar/source/file-tree.ts';
 import { companionFindings } from '../companion/findings.ts';
 import { useFindings } from '../diagnostics/catalogue.ts';
 import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../node-name.ts';
@@ -296,6 +296,6 @@ function reportUnreadableYaml(name: string, content: FileContent): Diagnostic {
       'save it as UTF-8 in an editor, or convert it: iconv -f ITS_ENCODING -t UTF-8 FILE > NEWFILE',
     );
   if (content.form === undefined) return reportReason(reasons[content.kind]);
-  const { name: form, remedy } = binaryFormInWords(content.form);
+  const { name: form, remedy } = describeBinaryFormat(content.form);
   return reportReason(`it is ${form}`, remedy);
 }

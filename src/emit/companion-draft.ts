@@ -1,9 +1,9 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { FailoverCluster, FailoverGroup } from '../cluster/failover-cluster.ts';
 import type { ScriptService, VrrpScript } from '../keepalived/node-configuration.ts';
-import { findAskedUnit } from '../keepalived/services/script-services.ts';
+import { findCheckedUnit } from '../keepalived/services/script-services.ts';
 import {
-  foundIn,
+  findInShellText,
   type ServiceCall,
   serviceCallOf,
   unitOfProcess,
@@ -80,9 +80,10 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
 
 /** Finds the service that a check tests. `isWhole` in the result is true if the check tests nothing else. */
 function findServiceOfCheck(check: VrrpScript | TrackedProcess, guess: ScriptService | undefined) {
-  const whole = guess?.unit ?? findAskedUnit(check);
+  const whole = guess?.unit ?? findCheckedUnit(check);
   const text = check.argv.join(' ');
-  const unit = whole ?? ('quorum' in check ? undefined : foundIn(text, (argv) => findAskedUnit({ argv })));
+  const unit =
+    whole ?? ('quorum' in check ? undefined : findInShellText(text, (argv) => findCheckedUnit({ argv })));
   if (unit === undefined) return [];
   return [{ unit: unitOfProcess(unit), isWhole: whole !== undefined, text, from: check.directive, guess }];
 }
@@ -95,7 +96,7 @@ function parseStartCommand(argv: readonly string[]): ServiceCall | undefined {
 function findStartedServices(group: MovingGroup): Mention[] {
   return scriptsOf(group).flatMap(({ script: { event, argv, from }, call }): Mention[] => {
     const text = argv.join(' ');
-    const starts = call?.verb === 'start' ? call : foundIn(text, parseStartCommand);
+    const starts = call?.verb === 'start' ? call : findInShellText(text, parseStartCommand);
     if (event !== 'master' || !starts) return [];
     return [
       { unit: starts.unit, group, role: call ? 'started' : 'started besides', effects: [], text, from },

@@ -6,18 +6,18 @@ import {
   trackWeights,
 } from '../../grammar/directives/entries.ts';
 import {
-  lookUp,
-  missingWordInWords,
+  describeEntryOption,
+  describeMissingValue,
+  describeRange,
+  describeReleases,
+  describeRepetition,
+  describeSyntax,
+  findBlocksWithKeyword,
+  listKeywordsWithPaths,
+  lookUpKeyword,
   type PlacedKeyword,
-  placedKeywords,
-  rangeInWords,
-  releasesInWords,
-  repeatInWords,
   rootTable,
-  shapeInWords,
-  suggestElsewhere,
   suggestKeyword,
-  tokenInWords,
 } from '../../grammar/directives/index.ts';
 import type { DirectiveSpec, DirectiveTable } from '../../grammar/directives/spec.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
@@ -38,7 +38,7 @@ export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
       ...describePacemakerOutcome(path, spec),
     ];
     return {
-      head: wrapText(shapeInWords(spec), columns, '  ').join('\n'),
+      head: wrapText(describeSyntax(spec), columns, '  ').join('\n'),
       body: [...wrapText(spec.meaning, columns), '', ...known].join('\n'),
       block: path.slice(0, -1).join('/'),
     };
@@ -54,7 +54,11 @@ export function renderOptionPages(word: string, lists: readonly PlacedKeyword[])
     const found = spec.entry && findToken(entryShapes[spec.entry], word);
     if (!found) return [];
     return [
-      { head: found.shape, body: wrapText(tokenInWords(found), columns).join('\n'), block: path.join('/') },
+      {
+        head: found.shape,
+        body: wrapText(describeEntryOption(found), columns).join('\n'),
+        block: path.join('/'),
+      },
     ];
   });
   return mergeIdenticalPages(pages, (blocks) => `in a line of ${blocks.join(', ')}`);
@@ -82,12 +86,12 @@ function renderKeywordFacts(spec: DirectiveSpec, siblings: DirectiveTable): stri
     spec.entry === 'track' && isTrackKeyword(spec.keyword) ? trackWeights[spec.keyword] : undefined;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['Kind', spec.body === 'nothing' ? spec.type : undefined],
-    ['Range', rangeInWords(spec)],
+    ['Range', describeRange(spec)],
     ['Weights', weights && `${weights.min}..${weights.max}`],
     ['Default', spec.default],
-    ['No value', missingWordInWords(spec)],
-    ['Repeated', repeatInWords(spec)],
-    ['Releases', releasesInWords(spec)],
+    ['No value', describeMissingValue(spec)],
+    ['Repeated', describeRepetition(spec)],
+    ['Releases', describeReleases(spec)],
     ['Same as', spec.aliasOf],
     ['Aliases', spellings.join(', ') || undefined],
     ['Status', spec.deprecated && 'deprecated'],
@@ -109,7 +113,7 @@ function describeEntrySyntax({ form, tokens, unknownWord, notes }: EntryShape): 
   const other = tokens.length === 0 ? [] : [`Any other word ${unknownWord}.`];
   return [
     ...wrapText(`Each line: ${form}`, columns, '  '),
-    ...tokens.flatMap((token) => wrapAndIndent(`${token.shape}: ${tokenInWords(token)}`, '    ')),
+    ...tokens.flatMap((token) => wrapAndIndent(`${token.shape}: ${describeEntryOption(token)}`, '    ')),
     ...other,
     ...(notes === undefined
       ? []
@@ -129,12 +133,12 @@ function describePacemakerOutcome(path: readonly string[], { until }: DirectiveS
 
 /** Finds the keywords whose path ends with the given word, such as `priority` or `vrrp_instance/priority`. */
 export function findKeywords(word: string): PlacedKeyword[] {
-  return placedKeywords().filter(({ path }) => `/${path.join('/')}`.endsWith(`/${word}`));
+  return listKeywordsWithPaths().filter(({ path }) => `/${path.join('/')}`.endsWith(`/${word}`));
 }
 
 /** Finds the list keywords whose entries accept an option. For example, virtual_ipaddress accepts `brd`. */
 export function findListsWithOption(word: string): PlacedKeyword[] {
-  return placedKeywords().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
+  return listKeywordsWithPaths().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
 }
 
 /** Suggests an option that needs a leading dash, such as `-nodad`, if the user typed it without the dash. */
@@ -149,12 +153,12 @@ export function suggestKeywords(word: string): readonly string[] {
   if (last === '') return [];
   const inBlock = suggestKeyword(last, parts.length > 1 ? findEnclosingTable(parts) : []);
   if (inBlock !== undefined) return [[...parts.slice(0, -1), inBlock].join('/')];
-  const homes = suggestElsewhere(last);
+  const homes = findBlocksWithKeyword(last);
   if (homes.length > 0)
     return homes.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
   // Some names in Keepalived's manual were never accepted by its parser and look unlike the real keyword, so every
   // block is asked for a suggestion.
-  return placedKeywords().flatMap(({ path, spec }) => {
+  return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const meant = spec.children && suggestKeyword(last, spec.children);
     return meant === undefined ? [] : [[...path, meant].join('/')];
   });
@@ -164,5 +168,5 @@ export function suggestKeywords(word: string): readonly string[] {
 function findEnclosingTable(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)
-    .reduce<DirectiveTable>((table, keyword) => lookUp(table, keyword)?.children ?? [], rootTable);
+    .reduce<DirectiveTable>((table, keyword) => lookUpKeyword(table, keyword)?.children ?? [], rootTable);
 }

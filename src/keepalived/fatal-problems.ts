@@ -4,7 +4,7 @@ import {
   iterateLinesAndBraces,
   type Statement,
 } from '../../grammar/ast/nodes.ts';
-import { lookUp, rootTable, similarWord } from '../../grammar/directives/index.ts';
+import { lookUpKeyword, rootTable, similarWord } from '../../grammar/directives/index.ts';
 import { type Diagnostic, report, type Span } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
@@ -270,7 +270,7 @@ function parentProcessFindsVrrpBlock(statements: readonly Statement[], release: 
     else if (entered !== undefined && (line === '{' || entered === 'list')) skipped = 1;
     else if (line === '}') table = rootTable;
     else if (line !== '{') {
-      const spec = lookUp(table, line, release);
+      const spec = lookUpKeyword(table, line, release);
       if (table === rootTable && startsVrrp.has(line)) return true;
       if (table === rootTable && line === 'global_defs') table = spec?.children ?? rootTable;
       else if (spec && spec.body !== 'nothing') awaited = table === rootTable ? 'skipped' : 'list';

@@ -69,12 +69,12 @@ const passwordPatterns = [
 ];
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
-export function withoutCommandPasswords(line: string): string {
+export function maskCommandPasswords(line: string): string {
   // Most lines contain no option or assignment, so this quick test avoids the slower patterns.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
   return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }
 
 export function hasCommandPassword(text: string): boolean {
-  return withoutCommandPasswords(text) !== text;
+  return maskCommandPasswords(text) !== text;
 }

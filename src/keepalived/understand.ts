@@ -17,7 +17,7 @@ import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configur
 import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
 import { Definitions } from './tracking/tracked-objects.ts';
-import { bind } from './words/bind.ts';
+import { bindDirectives } from './words/bind.ts';
 import { type BoundDirective, walkBound } from './words/bound-directive.ts';
 import { removeFollowUpMessages } from './words/one-mistake-one-message.ts';
 import { ReadingLog } from './words/reading-log.ts';
@@ -37,7 +37,7 @@ export function understand(
   const release = given ?? defaultRelease;
   const words = applyOldQuoteRules(ast, release);
   const { ast: shown, secrets, passwords } = maskSecrets(words.value);
-  const bound = bind(shown, release);
+  const bound = bindDirectives(shown, release);
   const log = new ReadingLog(release);
   const blocks = bound.value.filter((block) => block.kind === 'keyword' && !block.verdict);
   const globals = readGlobals(blocks, log);
@@ -50,8 +50,8 @@ export function understand(
   // The blocks are read in file order, because an object must be defined before it is tracked.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
-    definitions.read(block);
-    statics.read(block);
+    definitions.readTopLevelBlock(block);
+    statics.readTopLevelBlock(block);
     if (keyword === 'vrrp_instance') {
       const context = { globals, definitions, preferences, interfacesTaken, log };
       const instance = readVrrpInstance(block, context);

@@ -1,5 +1,9 @@
 import type { NotifyScript } from '../keepalived/node-configuration.ts';
-import { scriptFileOf, serverScripts, startedFiles } from '../keepalived/tracking/keepalived-calls.ts';
+import {
+  listExecutedFiles,
+  listVirtualServerScripts,
+  scriptFileOf,
+} from '../keepalived/tracking/keepalived-calls.ts';
 import { childrenNamed } from '../keepalived/words/bound-directive.ts';
 import { type NeededScript, placeOf } from '../plan/plan.ts';
 import { assignOutcome, findGlobalLines } from './contribution.ts';
@@ -15,7 +19,7 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
   const recordScript = (
     node: string,
     { argv, user, from }: Pick<NotifyScript, 'argv' | 'user' | 'from'>,
-    files: readonly Pick<NeededScript, 'path' | 'access'>[] = startedFiles(argv),
+    files: readonly Pick<NeededScript, 'path' | 'access'>[] = listExecutedFiles(argv),
   ) => {
     for (const { path, access } of files) {
       const key = JSON.stringify([node, path, access, user]);
@@ -39,11 +43,11 @@ export function findNeededScripts({ cluster, groups, checks, services }: RuleCon
   // Keepalived still runs the LVS scripts. The preflight only scans them for commands that start or stop
   // Keepalived.
   for (const { node, virtualServers } of cluster.configurations)
-    for (const script of virtualServers.flatMap(serverScripts))
+    for (const script of virtualServers.flatMap(listVirtualServerScripts))
       recordScript(
         node,
         { ...script, user: undefined },
-        startedFiles(script.argv).flatMap(({ path }) =>
+        listExecutedFiles(script.argv).flatMap(({ path }) =>
           scriptFileOf([path]) === path ? { path, access: 'look' } : [],
         ),
       );

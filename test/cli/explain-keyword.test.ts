@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { placedKeywords } from '../../grammar/directives/index.ts';
+import { listKeywordsWithPaths } from '../../grammar/directives/index.ts';
 import { useWorkplace } from './cli-run.ts';
 
 const { kp2pcm } = useWorkplace();
@@ -32,7 +32,9 @@ describe('kp2pcm explain with a keyword', () => {
   test('names what a block holds, and what a line of a list may hold', async () => {
     expect((await kp2pcm(['explain', 'vrrp_script'])).stdout).toMatch(/^Contains:\n {2}script interval /m);
     const { stdout } = await kp2pcm(['explain', 'virtual_ipaddress']);
-    expect(stdout).toContain('Each line: <ADDR>[/<PREFIX>] [OPTION]...\n  dev <IFNAME>: interface of the address; ');
+    expect(stdout).toContain(
+      'Each line: <ADDR>[/<PREFIX>] [OPTION]...\n  dev <IFNAME>: interface of the address; ',
+    );
     expect((await kp2pcm(['explain', 'track_script'])).stdout).toMatch(/^ {2}Weights {3}-253\.\.253$/m);
   });
 
@@ -83,7 +85,7 @@ describe('kp2pcm explain with a keyword', () => {
   );
 
   test('every keyword of the language has its page, and no line is too wide', async () => {
-    for (const { path } of placedKeywords()) {
+    for (const { path } of listKeywordsWithPaths()) {
       const { exitCode, stdout } = await kp2pcm(['explain', path.join('/')]);
       expect(exitCode, path.join('/')).toBe(0);
       for (const line of stdout.split('\n')) expect(line.length, line).toBeLessThan(93);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type PlacedKeyword, placedKeywords as placed } from '../../grammar/directives/index.ts';
+import { type PlacedKeyword, listKeywordsWithPaths as placed } from '../../grammar/directives/index.ts';
 
 export type { PlacedKeyword };
 

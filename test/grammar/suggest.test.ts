@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { lookUp, rootTable, suggestElsewhere, suggestKeyword } from '../../grammar/directives/index.ts';
+import {
+  findBlocksWithKeyword,
+  lookUpKeyword,
+  rootTable,
+  suggestKeyword,
+} from '../../grammar/directives/index.ts';
 import { placedKeywords } from './keyword-paths.ts';
 
-const instance = lookUp(rootTable, 'vrrp_instance')?.children ?? [];
-const globals = lookUp(rootTable, 'global_defs')?.children ?? [];
+const instance = lookUpKeyword(rootTable, 'vrrp_instance')?.children ?? [];
+const globals = lookUpKeyword(rootTable, 'global_defs')?.children ?? [];
 
 describe('suggestKeyword', () => {
   it.each([
@@ -27,9 +32,9 @@ describe('suggestKeyword', () => {
   });
 
   it('does not take a short word for any other short word', () => {
-    expect(suggestKeyword('cat', lookUp(rootTable, 'SSL')?.children ?? [])).toBe('ca');
-    expect(suggestKeyword('key2', lookUp(rootTable, 'SSL')?.children ?? [])).toBe('key');
-    expect(suggestKeyword('xy', lookUp(rootTable, 'SSL')?.children ?? [])).toBeUndefined();
+    expect(suggestKeyword('cat', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBe('ca');
+    expect(suggestKeyword('key2', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBe('key');
+    expect(suggestKeyword('xy', lookUpKeyword(rootTable, 'SSL')?.children ?? [])).toBeUndefined();
   });
 
   it('offers a current spelling before an old one at the same distance', () => {
@@ -44,7 +49,9 @@ describe('suggestKeyword', () => {
   it('finds every keyword of the language again when two neighbouring letters are swapped', () => {
     for (const { path, spec } of placedKeywords) {
       const swapped = spec.keyword.replace(/^(.)(.)/, '$2$1');
-      const table = path.slice(0, -1).reduce((block, word) => lookUp(block, word)?.children ?? [], rootTable);
+      const table = path
+        .slice(0, -1)
+        .reduce((block, word) => lookUpKeyword(block, word)?.children ?? [], rootTable);
       const found = suggestKeyword(swapped, table);
       expect(found, swapped).toBeDefined();
     }
@@ -53,25 +60,25 @@ describe('suggestKeyword', () => {
 
 describe('suggestElsewhere', () => {
   it('tells the block of a keyword that stands in the wrong one', () => {
-    expect(suggestElsewhere('advert_int')).toEqual([{ keyword: 'advert_int', block: 'vrrp_instance' }]);
-    expect(suggestElsewhere('vrrp_script')).toEqual([{ keyword: 'vrrp_script', block: '' }]);
-    expect(suggestElsewhere('auth_pass')).toEqual([
+    expect(findBlocksWithKeyword('advert_int')).toEqual([{ keyword: 'advert_int', block: 'vrrp_instance' }]);
+    expect(findBlocksWithKeyword('vrrp_script')).toEqual([{ keyword: 'vrrp_script', block: '' }]);
+    expect(findBlocksWithKeyword('auth_pass')).toEqual([
       { keyword: 'auth_pass', block: 'vrrp_instance/authentication' },
     ]);
   });
 
   it('tells all blocks of a keyword that several know', () => {
-    const blocks = suggestElsewhere('user').map(({ block }) => block);
+    const blocks = findBlocksWithKeyword('user').map(({ block }) => block);
     expect(blocks).toEqual(['vrrp_script', 'virtual_server/real_server/MISC_CHECK']);
   });
 
   it('takes a misspelt word for the nearest keyword of any block', () => {
-    expect(suggestElsewhere('virtual_routerid')).toEqual([
+    expect(findBlocksWithKeyword('virtual_routerid')).toEqual([
       { keyword: 'virtual_router_id', block: 'vrrp_instance' },
     ]);
   });
 
   it('says nothing of a word that is near to no keyword', () => {
-    expect(suggestElsewhere('completely_different')).toEqual([]);
+    expect(findBlocksWithKeyword('completely_different')).toEqual([]);
   });
 });

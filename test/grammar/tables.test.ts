@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { entryShapes, findToken, trackWeights } from '../../grammar/directives/entries.ts';
-import { lookUp, rootTable } from '../../grammar/directives/index.ts';
+import { lookUpKeyword, rootTable } from '../../grammar/directives/index.ts';
 import { argumentTypes } from '../../grammar/directives/spec.ts';
 import { knownPaths, placedKeywords, removedKeywords } from './keyword-paths.ts';
 
@@ -17,8 +17,10 @@ describe('the tables of the language', () => {
 
   it('find every keyword again by looking it up from the top', () => {
     for (const { path, spec } of placedKeywords) {
-      const table = path.slice(0, -1).reduce((block, word) => lookUp(block, word)?.children ?? [], rootTable);
-      expect(lookUp(table, spec.keyword), path.join('/')).toBe(spec);
+      const table = path
+        .slice(0, -1)
+        .reduce((block, word) => lookUpKeyword(block, word)?.children ?? [], rootTable);
+      expect(lookUpKeyword(table, spec.keyword), path.join('/')).toBe(spec);
     }
   });
 
@@ -65,29 +67,29 @@ describe('the tables of the language', () => {
   });
 
   it('do not find what is inherited by every object', () => {
-    expect(lookUp(rootTable, 'constructor')).toBeUndefined();
-    expect(lookUp(rootTable, '')).toBeUndefined();
+    expect(lookUpKeyword(rootTable, 'constructor')).toBeUndefined();
+    expect(lookUpKeyword(rootTable, '')).toBeUndefined();
   });
 
   it('know the keywords that were removed, for the releases that knew them', () => {
-    const globals = lookUp(rootTable, 'global_defs')?.children ?? [];
+    const globals = lookUpKeyword(rootTable, 'global_defs')?.children ?? [];
     expect(removedKeywords.map(({ path }) => path.join('/'))).toEqual([
       'global_defs/plugin_dir',
       'virtual_server/nat_mask',
     ]);
-    expect(lookUp(globals, 'plugin_dir', '1.2.19')).toBeDefined();
-    expect(lookUp(globals, 'plugin_dir', '1.2.20')).toBeUndefined();
+    expect(lookUpKeyword(globals, 'plugin_dir', '1.2.19')).toBeDefined();
+    expect(lookUpKeyword(globals, 'plugin_dir', '1.2.20')).toBeUndefined();
   });
 
   it('know a keyword from its first release on', () => {
-    const instance = lookUp(rootTable, 'vrrp_instance')?.children ?? [];
-    expect(lookUp(instance, 'vrf', '2.2.4')).toBeUndefined();
-    expect(lookUp(instance, 'vrf', '2.2.5')).toBeDefined();
-    expect(lookUp(instance, 'vrf', '2.10.0')).toBeDefined();
-    expect(lookUp(instance, 'priority', '1.2.1')).toBeDefined();
-    const globals = lookUp(rootTable, 'global_defs')?.children ?? [];
-    expect(lookUp(globals, 'set_supplementary_groups', '2.4.3')).toBeUndefined();
-    expect(lookUp(globals, 'set_supplementary_groups')).toBeDefined();
+    const instance = lookUpKeyword(rootTable, 'vrrp_instance')?.children ?? [];
+    expect(lookUpKeyword(instance, 'vrf', '2.2.4')).toBeUndefined();
+    expect(lookUpKeyword(instance, 'vrf', '2.2.5')).toBeDefined();
+    expect(lookUpKeyword(instance, 'vrf', '2.10.0')).toBeDefined();
+    expect(lookUpKeyword(instance, 'priority', '1.2.1')).toBeDefined();
+    const globals = lookUpKeyword(rootTable, 'global_defs')?.children ?? [];
+    expect(lookUpKeyword(globals, 'set_supplementary_groups', '2.4.3')).toBeUndefined();
+    expect(lookUpKeyword(globals, 'set_supplementary_groups')).toBeDefined();
   });
 });
 

@@ -8,7 +8,7 @@ import type {
   DirectiveTable,
   EntryKind,
 } from '../../grammar/directives/spec.ts';
-import { lineOfWords, printConfiguration } from '../../grammar/print.ts';
+import { joinWordsIntoLine, printConfiguration } from '../../grammar/print.ts';
 import type { Span } from '../../grammar/source/diagnostic.ts';
 
 // Whole configurations out of the directive tables: keywords in their blocks, arguments of their shapes, entries of theirs,
@@ -21,10 +21,10 @@ export function word(value: string, quoted = false): Word {
 }
 
 export function directive(words: readonly [Word, ...Word[]], statements?: readonly Statement[]): Directive {
-  const must = words.map((given) => ({ ...given, quoted: lineOfWords([given]).startsWith('"') }));
+  const must = words.map((given) => ({ ...given, quoted: joinWordsIntoLine([given]).startsWith('"') }));
   const [first = words[0], ...rest] = must;
   const block: Block | undefined = statements && { open: nowhere, close: nowhere, statements };
-  const text = lineOfWords([first, ...rest]);
+  const text = joinWordsIntoLine([first, ...rest]);
   return { kind: 'directive', words: [first, ...rest], text, span: nowhere, ...(block && { block }) };
 }
 

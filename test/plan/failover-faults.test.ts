@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findings, report } from '../../grammar/source/diagnostic.ts';
+import { defineFindings, report } from '../../grammar/source/diagnostic.ts';
 import { emitReport } from '../../src/emit/report.ts';
 import { listExistingProblems, mergeDuplicateProblems } from '../../src/plan/failover-faults.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -7,7 +7,7 @@ import { companionOf } from '../companion/companion-of.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
 
-const sample = findings({
+const sample = defineFindings({
   marked: `KP998 warning today: a check is dead
     It has never moved anything.`,
   other: `KP999 warning: a word is misspelt
@@ -31,7 +31,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
 });
 
 it('a node that can never take over comes before a check that moves nothing', () => {
-  const { away } = findings({
+  const { away } = defineFindings({
     away: `KP358 warning today: a node is away
     It never takes over.`,
   });

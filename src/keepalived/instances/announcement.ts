@@ -55,7 +55,7 @@ export function readGarpSettings(
 ): Announcement {
   const prefix = inherited ? 'garp' : 'vrrp_garp';
   const minimum = inherited ? undefined : findMinGarpLine(block, log);
-  const read = (field: keyof typeof basicGarpSettings): Setting<number> => {
+  const readGarpSetting = (field: keyof typeof basicGarpSettings): Setting<number> => {
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
@@ -72,13 +72,13 @@ export function readGarpSettings(
       { strict, log },
     );
   };
-  const [delaySeconds, repeat] = [read('delaySeconds'), read('repeat')];
+  const [delaySeconds, repeat] = [readGarpSetting('delaySeconds'), readGarpSetting('repeat')];
   const { lowerPriorityDelaySeconds = delaySeconds, lowerPriorityRepeat = repeat } = inherited ?? {};
   return {
     delaySeconds,
     repeat,
-    refreshSeconds: read('refreshSeconds'),
-    refreshRepeat: read('refreshRepeat'),
+    refreshSeconds: readGarpSetting('refreshSeconds'),
+    refreshRepeat: readGarpSetting('refreshRepeat'),
     lowerPriorityDelaySeconds: readLowerPrioritySetting('lower_prio_delay', lowerPriorityDelaySeconds),
     lowerPriorityRepeat: readLowerPrioritySetting('lower_prio_repeat', lowerPriorityRepeat),
     extraInterfaces: readExtraInterfaceGarp(block, log, inherited?.extraInterfaces),

@@ -30,7 +30,9 @@ export function readVirtualAddress(
   const [head] = entry.directive.words;
   const [text, length] = splitAtFirst(head.value, '/');
   const address = parseIpAddress(text);
-  const options = address ? readOptions(entry, address, trackGroups, log) : `${head.value} is not an address`;
+  const options = address
+    ? readAddressOptions(entry, address, trackGroups, log)
+    : `${head.value} is not an address`;
   if (!address || typeof options === 'string') {
     log.reportLine(entry, keepalivedFindings.entryDropped, {
       ignoredBecause: `Keepalived drops the entry: ${options}.`,
@@ -117,7 +119,7 @@ function resolveBroadcastAddress(
  * Reads the options after the address, and returns their values and flags. If Keepalived drops the whole entry, returns
  * the reason as a string. Only a static address may name a track_group.
  */
-function readOptions(
+function readAddressOptions(
   { directive }: BoundDirective,
   address: IpAddress,
   trackGroups: readonly string[] | undefined,

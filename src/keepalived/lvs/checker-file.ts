@@ -1,5 +1,5 @@
 import type { Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
-import { lineOfWords, printConfiguration } from '../../../grammar/print.ts';
+import { joinWordsIntoLine, printConfiguration } from '../../../grammar/print.ts';
 import { readByParentOnly } from '../../../grammar/reader/read-node.ts';
 import { isAtLeast } from '../../../grammar/source/release.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
@@ -197,7 +197,7 @@ function buildDirective(
 ): Directive {
   const buildWord = (value: string): Word => ({ value, quoted: false, span });
   const words: [Word, ...Word[]] = [buildWord(keyword), ...values.map(buildWord)];
-  return { kind: 'directive', words, text: lineOfWords(words), span };
+  return { kind: 'directive', words, text: joinWordsIntoLine(words), span };
 }
 
 /** True if the line can be printed. That depends on how often Keepalived strips comments in its top-level block. */

@@ -37,7 +37,8 @@ const longestConnectMs = 4_294_967.295;
 const longestMs = 1e16;
 const microsecondMs = 0.001;
 
-const readPeriod = (bound: BoundDirective) => parseSecondsAsMs(argumentOf(bound), microsecondMs, longestMs);
+const readCheckInterval = (bound: BoundDirective) =>
+  parseSecondsAsMs(argumentOf(bound), microsecondMs, longestMs);
 const readDelay = (bound: BoundDirective) => parseSecondsAsMs(argumentOf(bound), 0, longestMs);
 
 export function readConnectTimeout(block: BlockContent, inheritedMs: number, log: ReadingLog): number {
@@ -55,7 +56,7 @@ export function readCheckDefaults(
   const { delayBeforeRetryMs, warmupMs } = inherited;
   const isRealServer = block.directive.words[0].value === 'real_server';
   return {
-    delayLoopMs: log.readLastSetting(block, 'delay_loop', inherited.delayLoopMs, readPeriod).value,
+    delayLoopMs: log.readLastSetting(block, 'delay_loop', inherited.delayLoopMs, readCheckInterval).value,
     connectTimeoutMs: readConnectTimeout(block, inherited.connectTimeoutMs, log),
     retry: log.readLastSetting(block, 'retry', inherited.retry, readIntegerArgument).value,
     delayBeforeRetryMs: log.readLastSetting(block, 'delay_before_retry', delayBeforeRetryMs, readDelay).value,
@@ -81,7 +82,7 @@ const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly de
  */
 function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
   const kind = retryOfKind[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
-  const delayLoopMs = log.readLastSetting(block, 'delay_loop', server.delayLoopMs, readPeriod).value;
+  const delayLoopMs = log.readLastSetting(block, 'delay_loop', server.delayLoopMs, readCheckInterval).value;
   const delayBeforeRetryMs = server.delayBeforeRetryMs ?? kind.delayMs ?? delayLoopMs;
   return {
     delayLoopMs,

@@ -41,9 +41,9 @@ export function readLvs(
 /** Reads the mail default for health checks. smtp_alert_checker takes precedence over the general smtp_alert. */
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
   const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
-  const read = (keyword: string) =>
+  const readGlobalBoolean = (keyword: string) =>
     log.readLastSetting<boolean | undefined>({ children: globals }, keyword, undefined, readBoolean).value;
-  return read('smtp_alert_checker') ?? read('smtp_alert');
+  return readGlobalBoolean('smtp_alert_checker') ?? readGlobalBoolean('smtp_alert');
 }
 
 /** Reads the SSL block, which has the client certificate for SSL_GET checks. The last such block wins. */

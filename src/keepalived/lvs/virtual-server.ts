@@ -85,7 +85,7 @@ type Granularity = string | number;
  * connect_timeout that precede it. The first line with an address family decides the family, and later lines must match
  * it. A server behind a tunnel may have either family.
  */
-function readServersInOrder(
+function readOrderDependentLines(
   block: BoundDirective,
   service: Service,
   context: Omit<RealServerContext, 'methodBefore'>,
@@ -236,7 +236,7 @@ function readVirtualServerLines(block: BoundDirective, context: ServerContext) {
   const checks = readCheckDefaults(block, daemonDefaults, log);
   const inhibitOnFailure = log.findFlagLine(block, 'inhibit_on_failure') !== undefined;
   const weight = log.readLastSetting(block, 'weight', 1, readLenientInteger).value;
-  const { granularities, ...servers } = readServersInOrder(block, service, {
+  const { granularities, ...servers } = readOrderDependentLines(block, service, {
     ...context,
     inherited: { ...checks, weight, inhibitOnFailure },
     forwarding,

@@ -305,7 +305,7 @@ export function notAConfiguration(
       ? text.split('\n').map((content, index) => ({ file, line: index + 1, content }))
       : [],
   );
-  const find = (sign: RegExp): Found | undefined => {
+  const findFirstMatch = (sign: RegExp): Found | undefined => {
     for (const { file, line, content } of lines) {
       // Keepalived reads only about 1000 characters of a line at a time, so the search stops there too.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
@@ -316,15 +316,15 @@ export function notAConfiguration(
     return undefined;
   };
   for (const [language, sign] of languages) {
-    const found = find(sign);
+    const found = findFirstMatch(sign);
     if (found) return reportUnrenderedTemplate(found, language, node);
   }
   const hasOwn = !isWhole || [...sources.values()].some((text) => ownDefinition.test(text));
-  const ofEnvironment = hasOwn ? undefined : find(variable);
+  const ofEnvironment = hasOwn ? undefined : findFirstMatch(variable);
   if (ofEnvironment) return reportUnrenderedTemplate(ofEnvironment, shellTemplateLanguage, node);
   const copied = lines.some(({ content }) => /^\s*vrrp_instance\b/.test(content))
     ? undefined
-    : find(copiedSign);
+    : findFirstMatch(copiedSign);
   return copied && reportCopiedLinePrefixes(copied, node);
 }
 

@@ -3,7 +3,7 @@ import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/so
 import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
-import { serverScripts } from '../tracking/keepalived-calls.ts';
+import { listVirtualServerScripts } from '../tracking/keepalived-calls.ts';
 import {
   findShellSyntax,
   isShellOnlyCommand,
@@ -137,7 +137,7 @@ function listVrrpScripts({ scripts, globals, instances, syncGroups }: NodeConfig
 function listCheckerScripts({ virtualServers }: NodeConfiguration): ScriptWithUser[] {
   const checks = virtualServers.flatMap(({ realServers }) => realServers.flatMap(({ checkers }) => checkers));
   return [
-    ...virtualServers.flatMap(serverScripts),
+    ...virtualServers.flatMap(listVirtualServerScripts),
     ...checks.flatMap((check) =>
       check.kind === 'MISC_CHECK' ? { user: check.user, from: check.directive } : [],
     ),

@@ -84,7 +84,7 @@ const options: Readonly<Record<string, OptionReader>> = {
     return { tunnelId: Number(BigInt.asUintN(32, BigInt(text.trim()))) };
   },
   uidrange(words) {
-    const userIds = readRange(words.readWord(), 32);
+    const userIds = parseNumberRange(words.readWord(), 32);
     return userIds ? { userIds } : words.dropEntry(`uidrange ${words.last.value} is not LOW-HIGH`);
   },
   l3mdev: (words, rule) => setRuleAction(words, rule, { kind: 'l3mdev' }),
@@ -179,7 +179,7 @@ function parseUnsigned(text: string): number | undefined {
 }
 
 /** Parses LOW-HIGH as C's sscanf does: text after the second number is ignored, and large numbers wrap around. */
-function readRange(text: string, bits: 16 | 32): NumberRange | undefined {
+function parseNumberRange(text: string, bits: 16 | 32): NumberRange | undefined {
   const [, low, high] = /^\s*([+-]?\d+)-\s*([+-]?\d+)/.exec(text) ?? [];
   if (low === undefined || high === undefined) return undefined;
   const wrapToBitWidth = (digits: string) => Number(BigInt.asUintN(bits, BigInt(digits.replace('+', ''))));
@@ -195,6 +195,6 @@ function readPortRange(
   name: string,
 ): Partial<Draft> | undefined {
   const text = words.readWord();
-  const range = readRange(text, 16);
+  const range = parseNumberRange(text, 16);
   return range ? { [field]: range } : words.ignoreOption(`${name} ${text}`, 'not LOW-HIGH');
 }

@@ -44,7 +44,7 @@ export class StaticReader {
   }
 
   /** Reads a top-level block if it is a track_group or has static entries, and skips any other block. */
-  read(block: BoundDirective): void {
+  readTopLevelBlock(block: BoundDirective): void {
     const { found } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'track_group') this.readTrackGroup(block);

@@ -1,7 +1,7 @@
 import type { NodeConfiguration, ScriptService, VrrpScript } from '../node-configuration.ts';
 import { type ReadScript, scriptFileOf } from '../tracking/keepalived-calls.ts';
 import { listExecutedCommands } from './commands-run.ts';
-import { foundIn, idiomOf, knownServers, unitOfProcess, wordsOf } from './service-idioms.ts';
+import { findInShellText, idiomOf, knownServers, unitOfProcess, wordsOf } from './service-idioms.ts';
 
 /**
  * Guesses which service each check with a script file tests. A guess never changes a plan. `kp2pcm init` and the report
@@ -19,14 +19,16 @@ export function guessScriptServices({ scripts }: NodeConfiguration, read: ReadSc
 }
 
 /** Returns the systemd unit that a command checks, if the command does nothing else. */
-export function findAskedUnit(check: Parameters<typeof idiomOf>[0]): string | undefined {
+export function findCheckedUnit(check: Parameters<typeof idiomOf>[0]): string | undefined {
   const idiom = idiomOf(check);
   return idiom?.kind === 'service' ? idiom.unit : undefined;
 }
 
 function findUnitsInCommands({ argv }: VrrpScript, read: ReadScript): Set<string> {
   const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
-  return new Set(commands.flatMap((text) => foundIn(text, (words) => findAskedUnit({ argv: words })) ?? []));
+  return new Set(
+    commands.flatMap((text) => findInShellText(text, (words) => findCheckedUnit({ argv: words })) ?? []),
+  );
 }
 
 /** Maps server names that are common in script names to the usual names of their systemd units. */

@@ -185,7 +185,10 @@ export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
 }
 
 /** Applies `find` to each command in a shell text, starting at every word, and returns the first result. */
-export function foundIn<T>(text: string, find: (argv: readonly string[]) => T | undefined): T | undefined {
+export function findInShellText<T>(
+  text: string,
+  find: (argv: readonly string[]) => T | undefined,
+): T | undefined {
   for (const piece of text.split(/[;|(){}`'"\n]|&&|\s&\s/)) {
     const words = piece.trim().split(/\s+/);
     for (const index of words.keys()) {

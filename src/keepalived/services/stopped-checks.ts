@@ -12,7 +12,7 @@ import type {
 import type { ReadScript } from '../tracking/keepalived-calls.ts';
 import { listExecutedCommands } from './commands-run.ts';
 import {
-  foundIn,
+  findInShellText,
   idiomOf,
   knownServers,
   listServiceAliases,
@@ -81,7 +81,7 @@ function buildNotifyCommandLine(
 /** Returns the last start or stop action that a command performs on each service. */
 function findLastServiceActions(words: readonly string[], read: ReadScript) {
   const calls = listExecutedCommands(words, read).flatMap(({ words: command, ...place }) =>
-    (foundIn(command.join(' '), findServiceActions) ?? []).map((call) => ({ ...call, ...place })),
+    (findInShellText(command.join(' '), findServiceActions) ?? []).map((call) => ({ ...call, ...place })),
   );
   return [...new Map(calls.map((call) => [call.unit, call])).values()];
 }
@@ -121,7 +121,7 @@ function createServiceMatcher(
   read: ReadScript,
 ): (unit: string) => Answer | undefined {
   const commands = listExecutedCommands(argv, read).map(({ words }) => words.join(' '));
-  const calls = commands.flatMap((command) => foundIn(command, findServiceActions) ?? []);
+  const calls = commands.flatMap((command) => findInShellText(command, findServiceActions) ?? []);
   const served = commands.map((command) => unitOfProcess(command.replace(/^\S*\/| .*/g, '')));
   const said = wordsOf([name, ...argv, ...commands, ...served].join(' '));
   const isNamed = (known: string) => said.includes(wordsOf(known));
@@ -131,7 +131,7 @@ function createServiceMatcher(
     // A check that starts the service itself keeps it running on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const checksUnit = (command: string) =>
-      foundIn(command, (words) => checksAnyOfServices({ argv: words }, names) || undefined) ?? false;
+      findInShellText(command, (words) => checksAnyOfServices({ argv: words }, names) || undefined) ?? false;
     if (commands.some(checksUnit))
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'

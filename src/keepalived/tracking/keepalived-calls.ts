@@ -30,7 +30,7 @@ const calls = {
 const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
 /** Finds the commands in a shell script that start or stop Keepalived, as far as the text alone shows them. */
-export function keepalivedCallsIn(script: string): KeepalivedCall[] {
+export function findKeepalivedCalls(script: string): KeepalivedCall[] {
   // Most scripts do not mention Keepalived, so this quick test avoids the regular expressions.
   if (!script.includes('keepalived')) return [];
   const lines = script
@@ -51,12 +51,12 @@ interface StartedFile {
 }
 
 /** Returns the files that a command runs, innermost first. A program without a directory is returned as it is. */
-export function startedFiles(argv: readonly string[]): StartedFile[] {
+export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
   const [program = ''] = argv;
   const inner = findWrappedCommand(argv);
   const script = scriptFileOf(argv);
   return [
-    ...(inner ? startedFiles(inner) : []),
+    ...(inner ? listExecutedFiles(inner) : []),
     ...(program === '' ? [] : [{ path: program, access: 'run' } as const]),
     ...(script === undefined || script === program ? [] : [{ path: script, access: 'read' } as const]),
   ];
@@ -98,9 +98,13 @@ type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
  */
 export function actingScripts(configuration: NodeConfiguration, read: ReadScript): ActingScript[] {
   return listConfiguredCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
-    const files = startedFiles(argv).flatMap(({ path }) => (path.startsWith('/') ? (read(path) ?? []) : []));
+    const files = listExecutedFiles(argv).flatMap(({ path }) =>
+      path.startsWith('/') ? (read(path) ?? []) : [],
+    );
     const texts = [{ name: undefined, text: joinFirstCommand(argv) }, ...files];
-    const found = texts.flatMap(({ name, text }) => keepalivedCallsIn(text).map((call) => ({ name, call })));
+    const found = texts.flatMap(({ name, text }) =>
+      findKeepalivedCalls(text).map((call) => ({ name, call })),
+    );
     const first = found.find(({ call }) => call.verb === 'start') ?? found[0];
     if (!first && command.check !== undefined && asks.test(argv.join(' ')))
       return [{ ...command, call: { verb: 'ask', fails: false } }];
@@ -135,7 +139,7 @@ function listConfiguredCommands(configuration: NodeConfiguration): Command[] {
     ...owners.flatMap(({ name, notifyScripts }) =>
       notifyScripts.map(({ argv, from }) => ({ what: `${keywordOf(from)} of ${name}`, argv, from })),
     ),
-    ...virtualServers.flatMap(serverScripts).map(({ argv, from, owner, server }) => ({
+    ...virtualServers.flatMap(listVirtualServerScripts).map(({ argv, from, owner, server }) => ({
       what: `${keywordOf(from)} of ${owner.directive.words.map(({ value }) => value).join(' ')}`,
       ...(keywordOf(from) === 'notify_down' && { server }),
       argv,
@@ -145,7 +149,12 @@ function listConfiguredCommands(configuration: NodeConfiguration): Command[] {
 }
 
 /** Returns the notify and quorum scripts of a virtual server. Keepalived still runs them after the migration. */
-export function serverScripts({ quorumUp, quorumDown, directive: owner, realServers }: VirtualServer) {
+export function listVirtualServerScripts({
+  quorumUp,
+  quorumDown,
+  directive: owner,
+  realServers,
+}: VirtualServer) {
   return [
     ...[quorumUp, quorumDown].flatMap((script) => (script ? [{ ...script, owner, server: undefined }] : [])),
     ...realServers.flatMap((server) =>

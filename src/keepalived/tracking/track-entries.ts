@@ -162,7 +162,7 @@ function readWeightNumber(
   const { min, max, taken } = trackWeights[keyword];
   const reading = readLeadingInteger(text, -taken, taken);
   const given = effectiveValueOf(reading);
-  const report = (problem: string, detail: string) =>
+  const reportInvalidWeight = (problem: string, detail: string) =>
     log.reportFinding(keepalivedFindings.valueNotUsed, {
       summary: `weight ${text} is ${problem} ${min} to ${max}`,
       detail,
@@ -170,14 +170,18 @@ function readWeightNumber(
       help: `give a weight from ${min} to ${max}`,
     });
   if (given === undefined) {
-    report('not a number from', `Keepalived keeps the entry with the weight of its definition, ${fallback}.`);
+    reportInvalidWeight(
+      'not a number from',
+      `Keepalived keeps the entry with the weight of its definition, ${fallback}.`,
+    );
     return fallback;
   }
-  if ('problem' in reading) report('not a number from', `Keepalived logs a message and uses ${given}.`);
+  if ('problem' in reading)
+    reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${given}.`);
   // Keepalived accepts a weight just outside the range, and clamps it. Releases before 2.0 use it unchanged.
   const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
-  if (used !== given) report('outside', `Keepalived logs a message and uses ${used}.`);
+  if (used !== given) reportInvalidWeight('outside', `Keepalived logs a message and uses ${used}.`);
   return used;
 }
 

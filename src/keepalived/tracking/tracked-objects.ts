@@ -270,24 +270,24 @@ function readBfdSession(block: BoundDirective, earlier: readonly BfdEndpoints[],
     block,
     ['ttl', 'hoplimit'],
     neighbor.family === 'ipv4' ? 255 : 64,
-    readNumber,
+    readBfdNumber,
   ).value;
   // Keepalived limits max_hops to the TTL, and treats -1 as 255 (measured with 2.2.7).
-  const maxHops = log.readLastSetting(block, 'max_hops', 0, readNumber).value;
+  const maxHops = log.readLastSetting(block, 'max_hops', 0, readBfdNumber).value;
   return {
     neighbor,
     source,
     minRxMs: log.readLastSetting(block, 'min_rx', 10, readMilliseconds).value,
     minTxMs: log.readLastSetting(block, 'min_tx', 10, readMilliseconds).value,
     idleTxMs: log.readLastSetting(block, 'idle_tx', 1000, readMilliseconds).value,
-    multiplier: log.readLastSetting(block, 'multiplier', 5, readNumber).value,
+    multiplier: log.readLastSetting(block, 'multiplier', 5, readBfdNumber).value,
     ttl,
     maxHops: maxHops < 0 || maxHops > ttl ? ttl : maxHops,
     passive: log.findFlagLine(block, 'passive') !== undefined,
   };
 }
 
-function readNumber(line: BoundDirective): Reading<number> {
+function readBfdNumber(line: BoundDirective): Reading<number> {
   const [low, high] = getAllowedRange(line);
   const text = argumentOf(line);
   const value = /^\s*-1$/.test(text) && low < 0 ? -1 : readStrictInteger(text, Math.max(0, low), high);
@@ -332,7 +332,7 @@ export class Definitions {
   }
 
   /** Reads a top-level block if it defines an object that can be tracked, and skips any other block. */
-  read(block: BoundDirective): void {
+  readTopLevelBlock(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
     if (keyword === 'vrrp_script') {

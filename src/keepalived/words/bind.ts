@@ -1,10 +1,10 @@
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../../grammar/ast/nodes.ts';
 import {
+  findBlocksWithKeyword,
   findEquivalentKeyword,
   firstReleaseOf,
-  lookUp,
+  lookUpKeyword,
   rootTable,
-  suggestElsewhere,
   suggestKeyword,
 } from '../../../grammar/directives/index.ts';
 import type { Body, DirectiveSpec, DirectiveTable } from '../../../grammar/directives/spec.ts';
@@ -198,7 +198,9 @@ function reportSecondKeywordOnLine(
 ): Diagnostic | undefined {
   if (spec.type === 'script') return undefined;
   const behind = directive.words.slice(1 + spec.minArgs);
-  const found = behind.find(({ value, quoted }) => !quoted && lookUp(table, value, release) !== undefined);
+  const found = behind.find(
+    ({ value, quoted }) => !quoted && lookUpKeyword(table, value, release) !== undefined,
+  );
   if (!found) return undefined;
   return report(keepalivedFindings.surplusWords, {
     summary: `'${found.value}' on the line of ${spec.keyword} is ignored`,
@@ -236,7 +238,7 @@ interface UnknownWord {
 function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   const { directive, table, keywords, release, suggests } = unknown;
   const [word] = directive.words;
-  const ofOthers = lookUp(table, word.value);
+  const ofOthers = lookUpKeyword(table, word.value);
   if (ofOthers) return reportKeywordOfOtherRelease(unknown, ofOthers);
   const where = describeBlockPath(keywords.join('/'));
   const meant = suggests ? suggestKeywordCorrection(unknown) : {};
@@ -276,7 +278,7 @@ function suggestKeywordCorrection({
   }
   const near = suggestKeyword(value, table, release);
   if (near !== undefined) return { help: `did you mean '${near}'?`, suggestion: { at: span, text: near } };
-  const blocks = suggestElsewhere(value, release)
+  const blocks = findBlocksWithKeyword(value, release)
     .slice(0, 3)
     .map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
@@ -296,7 +298,7 @@ function detectSplitKeyword({ words }: Directive, table: DirectiveTable, release
   const [first, second] = words;
   if (!second || second.quoted || first.span.line !== second.span.line) return undefined;
   const texts = [first.value + second.value, `${first.value}_${second.value}`];
-  const text = texts.find((joined) => lookUp(table, joined, release));
+  const text = texts.find((joined) => lookUpKeyword(table, joined, release));
   return text === undefined ? undefined : { at: spanBetween(first.span, second.span), text };
 }
 
@@ -353,8 +355,8 @@ function reportKeywordOfOtherRelease(
  * tree, because Keepalived opens blocks only for known keywords. The content of an unknown keyword's block becomes part
  * of the surrounding block, and its `}` closes the surrounding block.
  */
-export function bind(ast: ConfigurationAst, release: Release): Reported<readonly BoundDirective[]> {
-  return new Binder(release).bind(ast);
+export function bindDirectives(ast: ConfigurationAst, release: Release): Reported<readonly BoundDirective[]> {
+  return new Binder(release).bindDirectives(ast);
 }
 
 /**
@@ -384,7 +386,7 @@ class Binder {
     this.release = release;
   }
 
-  bind(ast: ConfigurationAst): Reported<readonly BoundDirective[]> {
+  bindDirectives(ast: ConfigurationAst): Reported<readonly BoundDirective[]> {
     this.walkStatements(ast.statements);
     return { value: this.root.children, diagnostics: this.diagnostics };
   }
@@ -413,7 +415,11 @@ class Binder {
   private addLine(directive: Directive): boolean {
     const keyword = directive.words[0].value;
     if (this.frame.awaitsBrace) this.continueWithoutBrace(directive);
-    if (this.stack[1]?.leftByVrrp && isReadByVrrpProcess(keyword) && lookUp(rootTable, keyword, this.release))
+    if (
+      this.stack[1]?.leftByVrrp &&
+      isReadByVrrpProcess(keyword) &&
+      lookUpKeyword(rootTable, keyword, this.release)
+    )
       this.stack.splice(1);
     const { frame } = this;
     if (frame.skipped !== undefined) {
@@ -435,7 +441,7 @@ class Binder {
       });
       return false;
     }
-    const spec = lookUp(frame.table, keyword, this.release);
+    const spec = lookUpKeyword(frame.table, keyword, this.release);
     if (!spec) {
       const reason = `Keepalived has no keyword with this name ${describeBlockPath(frame.keywords.join('/'))} and ignores the line.`;
       this.addBoundDirective(frame, directive, keyword, { verdict: { kind: 'unknown', reason } });

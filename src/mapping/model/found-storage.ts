@@ -1,6 +1,6 @@
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { MountEntry, NodeStorage } from '../../keepalived/node-configuration.ts';
-import { findAskedUnit } from '../../keepalived/services/script-services.ts';
+import { findCheckedUnit } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isEventSupported, type MovingGroup } from './moving-group.ts';
@@ -97,7 +97,7 @@ function findNfsChecks(
       ...trackProcesses.filter(({ name }) => tracked.has(`process ${name}`)),
     ];
     return checks
-      .filter((check) => nfsServerUnits.includes(findAskedUnit(check) ?? guessed.get(check.name) ?? ''))
+      .filter((check) => nfsServerUnits.includes(findCheckedUnit(check) ?? guessed.get(check.name) ?? ''))
       .map(({ directive }) => directive);
   });
 }
