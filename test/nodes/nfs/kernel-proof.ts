@@ -44,7 +44,14 @@ async function runEvents(
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
     say(`== ${event}`);
-    await run();
+    try {
+      await run();
+    } catch (error) {
+      // Without a cluster the other events make no sense. After any other failure they can still be measured.
+      if (index === 0) throw error;
+      failures.push(`${event}: ${error}`);
+      say(`${error}`);
+    }
     const [active = ''] = await cluster.holders(vip);
     say(tableHead);
     for (const client of clients)
@@ -117,13 +124,13 @@ function listEvents(
       return (await cluster.run(first, 'crm_mon -1')).includes(`Online: [ ${servers.join(' ')} ]`);
     });
     await cluster.run(first, 'crm_resource --wait');
-    await runScript('check.sh');
   };
   return [
     ['migrate.sh', migrate],
     ['the restart that MIGRATION.md asks for', restart],
     ['a planned move', move],
     ['the active node dies, is fenced and returns', kill],
+    ['check.sh --drill', () => runScript('check.sh --drill')],
     ['rollback.sh', () => runScript('rollback.sh')],
   ] as const;
 }
