@@ -1,4 +1,5 @@
 import type { PartName } from '../../templates/scripts/index.ts';
+import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 
@@ -41,6 +42,9 @@ const hasNotifyScripts = (plan: Plan) =>
  */
 const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
+
+const usesOwnVipAgent = (plan: Plan) =>
+  contentsOf(plan).primitives.some(({ agent }) => /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)));
 
 const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
 
@@ -112,7 +116,7 @@ const parts: readonly Part[] = [
     in: ['migrate.sh'],
     when: (plan) => contentsOf(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
   },
-  { name: 'address-lists', in: running, when: usesAgent(/^ocf:kp2pcm:(?:vip|IPaddr2|address|addresses)$/) },
+  { name: 'address-lists', in: running, when: usesOwnVipAgent },
   { name: 'routes', in: changing, when: usesAgent(/^ocf:(?:heartbeat:Route|kp2pcm:ip-route)$/) },
   { name: 'preempt-delay', in: ['check.sh'], when: usesAgent(/^ocf:kp2pcm:preempt-delay$/) },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
