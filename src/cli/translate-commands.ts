@@ -7,7 +7,7 @@ import { emitArtefacts } from '../emit/artefacts.ts';
 import { thisBuild } from '../emit/build-identity.ts';
 import { emitConfig } from '../emit/config-document.ts';
 import { renderGitAttributes } from '../emit/git-attributes.ts';
-import { countOutcomes, fatesInWords, groupFates } from '../emit/report-fates.ts';
+import { countOutcomes, groupOutcomesByReason, summariseOutcomes } from '../emit/report-outcomes.ts';
 import { checksumOf } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
 import { isNotAsWritten } from '../keepalived/not-as-written.ts';
@@ -61,12 +61,12 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
 export function runCheck(session: Session): Promise<CommandResult> {
   return runWithPlan(session, (plan) => {
     const named = (['approximate', 'manual', 'unknown'] as const).flatMap((kind) =>
-      groupFates(plan.fates, kind).map(({ directives, moreCount }) => {
+      groupOutcomesByReason(plan.fates, kind).map(({ directives, moreCount }) => {
         const more = moreCount > 0 ? ` and ${moreCount} more` : '';
         return `${kind}: ${directives.map(({ path, places }) => `${path} (${places})`).join(', ')}${more}\n`;
       }),
     );
-    return toCommandResult([`${fatesInWords(plan)}\n`, ...named].join(''));
+    return toCommandResult([`${summariseOutcomes(plan)}\n`, ...named].join(''));
   });
 }
 
@@ -154,7 +154,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   switch (result.kind) {
     case 'written': {
       const names = artefacts.map(({ name }) => name).join(', ');
-      const remark = `Written to ${output}: ${names}\n${fatesInWords(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
+      const remark = `Written to ${output}: ${names}\n${summariseOutcomes(plan)}\nNext: read ${join(output, 'MIGRATION.md')}\n`;
       return {
         exitCode: exitCodes.done,
         diagnostics: [...result.copies.map(reportKeptCopy), ...missed],

@@ -1,5 +1,5 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf, listAgent, migratingAgent, primitivesIn } from '../plan/contents.ts';
+import { contentsOf, listAgent, listMemberPrimitives, migratingAgent } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { findPreferredNode } from '../verify/placement-model.ts';
@@ -167,7 +167,7 @@ function explainRestart(former: Member, now: Member, node: string | undefined): 
   const { resource } = now.address;
   // A VIP that moves between its own resource and a shared one is handed over without a restart.
   if (former.address.resource !== resource) return undefined;
-  const members = primitivesIn(now.plan, now.instance.group).map(({ id }) => id);
+  const members = listMemberPrimitives(now.plan, now.instance.group).map(({ id }) => id);
   const others = new Set(
     now.instance.addresses.map((address) => address.resource).filter((id) => id !== resource),
   );

@@ -1,4 +1,4 @@
-import { listOf } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report-instances.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
@@ -81,7 +81,9 @@ function describePlan(plan: Plan): string[] {
   const faults = (plan.faults ?? []).map(({ summary }) => `Existing problem: ${summary}.`);
   const steps = plan.manualSteps.map(({ title }) => title.replace(/\.$/, ''));
   return [
-    ...(vips.length > 0 ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${listOf(vips)}.`] : []),
+    ...(vips.length > 0
+      ? [`The cluster has the VIP${vips.length > 1 ? 's' : ''} ${joinWithAnd(vips)}.`]
+      : []),
     ...faults,
     ...(steps.length > 0 ? [`Manual steps: ${steps.join('; ')}.`] : []),
   ];

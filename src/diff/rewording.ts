@@ -1,7 +1,7 @@
 // Two versions of kp2pcm can describe the same cluster in different words. plan.json has no IDs for manual steps and
 // existing problems, so across versions they are matched by the directives that they refer to.
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { listOf } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report-instances.ts';
 import { lineOf, type Place, type Plan } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { removeComments } from './script-changes.ts';
@@ -39,7 +39,7 @@ export function describeRewordedSteps(before: Plan, reworded: Plan): string[] {
   });
   if (titles.length === 0) return [];
   const steps = titles.length === 1 ? 'manual step' : 'manual steps';
-  return [visibleLine(`The text of the ${steps} ${listOf(titles)} has changed. See MIGRATION.md.`)];
+  return [visibleLine(`The text of the ${steps} ${joinWithAnd(titles)} has changed. See MIGRATION.md.`)];
 }
 
 /** Returns a function that identifies source positions by their directives, so that moved lines still match. */

@@ -1,6 +1,6 @@
 import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
 import { type BuildIdentity, describeBuild } from '../emit/build-identity.ts';
-import { listOf } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report-instances.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
 /** Generated files, and the build of kp2pcm that wrote them. */
@@ -39,9 +39,9 @@ export function describeCodeChanges(
   });
   return [
     ...describeOtherBuild(before, after, scripts),
-    ...(changed.length > 0 ? [`Script code has changed in ${listOf(changed)}.`] : []),
+    ...(changed.length > 0 ? [`Script code has changed in ${joinWithAnd(changed)}.`] : []),
     ...(agents.length > 0
-      ? [`The code of the agent${agents.length > 1 ? 's' : ''} ${listOf(agents)} has changed.`]
+      ? [`The code of the agent${agents.length > 1 ? 's' : ''} ${joinWithAnd(agents)} has changed.`]
       : []),
   ];
 }

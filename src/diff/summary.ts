@@ -1,11 +1,11 @@
 import { entryIn } from '../../grammar/source/grouped.ts';
 import { reportChecks } from '../emit/report-checks.ts';
-import { listOf } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report-instances.ts';
 import { explainQuorum } from '../emit/report-quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
 import { contentsOf } from '../plan/contents.ts';
 import { attributePrefixes } from '../plan/element-ids.ts';
-import { secondsInWords } from '../plan/failover-time.ts';
+import { formatSeconds } from '../plan/failover-time.ts';
 import type { Fate, FateKind, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, PlacementModel } from '../verify/placement-model.ts';
@@ -110,7 +110,7 @@ export function summarizeChanges(before: Plan, after: Plan, changes: readonly Pl
   if (changes.length === 0) return [];
   const former = applyLaterGroupNames(before, after);
   const checks = describeChangedChecks(former, after);
-  const [oldTime, time] = [before, after].map(({ cluster }) => secondsInWords(cluster.failoverMs));
+  const [oldTime, time] = [before, after].map(({ cluster }) => formatSeconds(cluster.failoverMs));
   const failover = `If a node fails, its VIPs are up on another node after about ${time}`;
   const changed = [
     ...describeChangedFailovers(former, after),
@@ -159,7 +159,7 @@ function subtractNames(some: readonly string[], others: readonly string[]): stri
 
 /** Returns a sentence about the names in singular or plural, or no sentence if the list is empty. */
 function makeSentenceIfAny(names: readonly string[], singular: string, several: string): string[] {
-  return names.length === 0 ? [] : [`${listOf(names)} ${names.length === 1 ? singular : several}.`];
+  return names.length === 0 ? [] : [`${joinWithAnd(names)} ${names.length === 1 ? singular : several}.`];
 }
 
 function describeChangedNodes(before: Plan, after: Plan): string[] {
@@ -237,7 +237,7 @@ function describeChangedPriorities(now: PlanInstance, former: PlanInstance, stay
   });
   if (changed.length === 0) return [];
   const stays = staysOn === undefined ? '' : `. The group stays active on ${staysOn}`;
-  return [`The priority of ${now.group} is now ${listOf(changed)}${stays}.`];
+  return [`The priority of ${now.group} is now ${joinWithAnd(changed)}${stays}.`];
 }
 
 function describeChangedChecks(before: Plan, after: Plan): string[] {
@@ -313,6 +313,6 @@ function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanC
   );
   return (['added', 'removed', 'changed'] as const).flatMap((kind) => {
     const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);
-    return names.length === 0 ? [] : [`Also ${kind}: ${listOf(names)}.`];
+    return names.length === 0 ? [] : [`Also ${kind}: ${joinWithAnd(names)}.`];
   });
 }

@@ -1,5 +1,5 @@
 import { toCurrentAgentName } from '../earlier-releases/agent-names.ts';
-import { ableToMigrate, contentsOf, primitivesIn } from '../plan/contents.ts';
+import { ableToMigrate, contentsOf, listMemberPrimitives } from '../plan/contents.ts';
 import type {
   Alert,
   AttributeRule,
@@ -109,7 +109,7 @@ const how = [
 ];
 
 /** Renders cib.xml, which contains the same configuration that the plan's pcs commands create. */
-export function cibXml(plan: Plan): string {
+export function renderCibXml(plan: Plan): string {
   const head = renderHeaderComment(plan, [...how, explainToken(plan)]).map((line) => `     ${line}`);
   // Each node gets a status entry. Otherwise crm_verify assumes that the node must be fenced, and prints a warning.
   const states = plan.nodes.flatMap(({ name }, index) =>
@@ -119,7 +119,7 @@ export function cibXml(plan: Plan): string {
     '<?xml version="1.0" encoding="utf-8"?>',
     toXmlComment(head.join('\n').trim()),
     `<cib crm_feature_set="${featureSet}" validate-with="${schema}" epoch="1" num_updates="0" admin_epoch="0">`,
-    ...indentLines([...configurationXml(plan), ...renderElement('status', {}, states)]),
+    ...indentLines([...renderConfigurationXml(plan), ...renderElement('status', {}, states)]),
     '</cib>',
     '',
   ].join('\n');
@@ -129,7 +129,7 @@ export function cibXml(plan: Plan): string {
  * Returns the XML lines of the CIB's configuration section. Attribute sets, name-value pairs and operations get the
  * same IDs as with pcs.
  */
-export function configurationXml(plan: Plan): string[] {
+export function renderConfigurationXml(plan: Plan): string[] {
   const { properties, fencingLevels, alerts } = plan;
   const settings = Object.fromEntries(properties.map(({ name, value }) => [name, value]));
   const options = 'cib-bootstrap-options';
@@ -172,7 +172,7 @@ function renderResourceXml(resource: Resource, plan: Plan): string[] {
   if (resource.kind === 'primitive')
     return [renderOriginComment(resource.origin), ...renderPrimitiveXml(resource)];
   const { kind, id, meta, origin } = resource;
-  const members = primitivesIn(plan, id).flatMap((member) => renderResourceXml(member, plan));
+  const members = listMemberPrimitives(plan, id).flatMap((member) => renderResourceXml(member, plan));
   return [
     renderOriginComment(origin),
     ...renderElement(kind, { id }, [...members, ...renderAttributeSetXml('meta_attributes', id, meta)]),

@@ -1,6 +1,6 @@
 import type { Command, PlanNode } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
-import { formatSourceLines } from './report-fates.ts';
+import { formatSourceLines } from './report-outcomes.ts';
 
 /**
  * One argument of a generated command. It is either a literal string or a reference to a shell variable that the user

@@ -1,5 +1,5 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { contentsOf, primitivesIn } from '../plan/contents.ts';
+import { contentsOf, listMemberPrimitives } from '../plan/contents.ts';
 import { computeLinkTimers } from '../plan/failover-time.ts';
 import {
   type AttributeRule,
@@ -74,7 +74,7 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
     ...buildClusterSetupCommands(plan, word),
     ...buildPropertyCommands(plan).flatMap((command) => addHeading([command])),
     ...outermost.flatMap((resource) => {
-      const primitives = primitivesIn(plan, resource.id).flatMap((member) => [
+      const primitives = listMemberPrimitives(plan, resource.id).flatMap((member) => [
         buildCreateCommand(member, canCloneOnCreate(resource, member)),
         ...buildPerNodeParameterCommands(member, word),
       ]);

@@ -350,14 +350,14 @@ function addressToJson(held: VirtualAddress, defaultInterface: string | null) {
 }
 
 function trackListsToJson(lists: TrackLists) {
-  const entriesOf = (list: keyof TrackLists) =>
+  const trackEntriesToJson = (list: keyof TrackLists) =>
     lists[list].map((entry) => pickFields(entry, 'name', 'weight', 'reverse'));
   return {
-    trackScripts: entriesOf('trackScripts'),
-    trackInterfaces: entriesOf('trackInterfaces'),
-    trackFiles: entriesOf('trackFiles'),
-    trackProcesses: entriesOf('trackProcesses'),
-    trackBfds: entriesOf('trackBfds'),
+    trackScripts: trackEntriesToJson('trackScripts'),
+    trackInterfaces: trackEntriesToJson('trackInterfaces'),
+    trackFiles: trackEntriesToJson('trackFiles'),
+    trackProcesses: trackEntriesToJson('trackProcesses'),
+    trackBfds: trackEntriesToJson('trackBfds'),
   };
 }
 

@@ -1,7 +1,7 @@
-import { contentsOf, primitivesIn, profileOf } from '../plan/contents.ts';
-import { pauseFactor, secondsInWords } from '../plan/failover-time.ts';
+import { contentsOf, listMemberPrimitives, profileOf } from '../plan/contents.ts';
+import { formatSeconds, pauseFactor } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
-import { listOf } from './report-instances.ts';
+import { joinWithAnd } from './report-instances.ts';
 
 /**
  * Returns the data for the "Downtime" section of the report. The comparison table is empty for a plan that was written
@@ -21,16 +21,16 @@ export function reportDowntime(plan: Plan) {
     return {
       name: names[name],
       isThisPlan: name === profileOf(plan),
-      plannedMove: plannedMoveMs === 0 ? 'none' : secondsInWords(Math.max(100, plannedMoveMs)),
-      nodeFailure: secondsInWords(nodeFailureMs),
+      plannedMove: plannedMoveMs === 0 ? 'none' : formatSeconds(Math.max(100, plannedMoveMs)),
+      nodeFailure: formatSeconds(nodeFailureMs),
     };
   });
   return {
     rows,
-    nodeFailure: secondsInWords(failoverMs),
-    pause: secondsInWords(Math.floor((tokenMs * pauseFactor) / 100) * 100),
+    nodeFailure: formatSeconds(failoverMs),
+    pause: formatSeconds(Math.floor((tokenMs * pauseFactor) / 100) * 100),
     isFenced: fencing === 'devices',
-    awaited: listOf(listResourcesBeforeVips(plan)),
+    awaited: joinWithAnd(listResourcesBeforeVips(plan)),
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
@@ -43,7 +43,7 @@ export function reportDowntime(plan: Plan) {
 function listResourcesBeforeVips(plan: Plan): string[] {
   const { services } = contentsOf(plan);
   const before = plan.instances.flatMap(({ group, addresses }) => {
-    const members = primitivesIn(plan, group);
+    const members = listMemberPrimitives(plan, group);
     const first = members.findIndex(({ id }) => id === addresses[0]?.resource);
     return members.slice(0, Math.max(0, first)).filter((member) => services.includes(member));
   });

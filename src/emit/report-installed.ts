@@ -4,7 +4,7 @@ import { contentsOf, profileOf } from '../plan/contents.ts';
 import { computeLinkTimers } from '../plan/failover-time.ts';
 import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan.ts';
 import { countCorosyncLinks } from './commands.ts';
-import { listOf } from './report-instances.ts';
+import { joinWithAnd } from './report-instances.ts';
 
 /** For each mapping rule that may need a kp2pcm resource agent: what the agent does, and how the user can avoid it. */
 const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
@@ -85,7 +85,7 @@ function reportOwnAgents(plan: Plan) {
     // All nodes usually have the same directive, so only its first location is shown.
     const directives = groupedBy(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
-    return { agent: resource.agent, does, without, lines: listOf(lines) };
+    return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };
   });
 }
 
@@ -110,7 +110,7 @@ function listBackgroundProcesses(plan: Plan): string[] {
 }
 
 /** Returns the data for the "What changes on the nodes" section of the report. */
-export function reportInstalled(plan: Plan) {
+export function reportChangesOnNodes(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
   const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');

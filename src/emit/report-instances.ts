@@ -1,6 +1,6 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { displayWidth } from '../diagnostics/render-human.ts';
-import { contentsOf, primitivesIn } from '../plan/contents.ts';
+import { contentsOf, listMemberPrimitives } from '../plan/contents.ts';
 import type { Plan, PlanAddress, PlanInstance, PlanInstanceNode, Primitive } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import { findPreferredNode, findPreferredNodes, rankHealthyNodes } from '../verify/placement-model.ts';
@@ -35,7 +35,7 @@ function describePlacement(plan: Plan, instance: PlanInstance): string {
   const [first, ...others] = rankHealthyNodes(plan, instance);
   const spare = others.filter(({ node }) => !holders.includes(node));
   const never = names.filter((name) => instance.nodes.every(({ node }) => node !== name));
-  const either = names.length === 2 ? 'either node' : `one of ${listOf(holders)}`;
+  const either = names.length === 2 ? 'either node' : `one of ${joinWithAnd(holders)}`;
   // True if the weights of checks rank the nodes differently than the priorities alone would.
   const isByWeights = others.some(
     ({ score, sum }) => first && Math.sign(first.score - score) !== Math.sign(first.sum - sum),
@@ -48,7 +48,7 @@ function describePlacement(plan: Plan, instance: PlanInstance): string {
           `It fails over to ${spare.map((holder) => `${holder.node} (priority ${formatPriority(holder)})`).join(', ')}`,
         ]
       : []),
-    ...(never.length > 0 ? [`It never runs on ${listOf(never)}`] : []),
+    ...(never.length > 0 ? [`It never runs on ${joinWithAnd(never)}`] : []),
     ...describeFailback(instance, holders),
   ].join('. ');
 }
@@ -90,7 +90,7 @@ function describeInterfaces({ interfaces }: PlanAddress): string {
 }
 
 /** Explains how the scores in the cluster drawing are calculated, such as `Keepalived's priority + 1000`. */
-export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
+export function describeScores({ instances }: Pick<Plan, 'instances'>): string {
   const known = instances.flatMap(({ group, nodes }) =>
     nodes.flatMap(({ score, priority }) => (priority === undefined ? [] : { group, by: score - priority })),
   );
@@ -98,7 +98,7 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
   if ([...raised.keys()].some((by) => by < 0 || by % 1000 !== 0)) return "derived from Keepalived's priority";
   const groups = [...raised].flatMap(([by, all]) => {
     const names = [...new Set(all.map(({ group }) => group))];
-    return by === 0 ? [] : ` + ${by}${raised.size > 1 ? ` for ${listOf(names)}` : ''}`;
+    return by === 0 ? [] : ` + ${by}${raised.size > 1 ? ` for ${joinWithAnd(names)}` : ''}`;
   });
   return `Keepalived's priority${groups.join(',')}`;
 }
@@ -107,18 +107,18 @@ export function scoresInWords({ instances }: Pick<Plan, 'instances'>): string {
  * Lists the VIPs that are briefly down during a rollback, because no placeholder address keeps them up while Keepalived
  * starts.
  */
-export function silentAddresses(plan: Plan): string {
+export function listVipsDownDuringRollback(plan: Plan): string {
   const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
     byInterface ? address : [],
   );
-  return listOf([...new Set(silent)]);
+  return joinWithAnd([...new Set(silent)]);
 }
 
 /**
  * Returns a sentence that names the cluster layout (such as active/passive or N+1) and its active and passive nodes.
  * Returns '' if the layout has no common name.
  */
-export function clusterShape(plan: Plan): string {
+export function describeClusterLayout(plan: Plan): string {
   const { nodes, instances } = plan;
   const holders = instances.map((instance) => findPreferredNode(plan, instance));
   // If two nodes have equal scores, the active node cannot be predicted.
@@ -127,7 +127,7 @@ export function clusterShape(plan: Plan): string {
   const names = nodes.map(({ name }) => name);
   const working = names.filter((name) => holders.includes(name));
   const spare = names.filter((name) => !holders.includes(name) && able.has(name));
-  const [work, wait] = [listOf(working), listOf(spare)];
+  const [work, wait] = [joinWithAnd(working), joinWithAnd(spare)];
   if (spare.length === 0) {
     const active = `${work} are active and can take over from each other.`;
     if (nodes.length === 2) return `The new cluster is active/active: ${active}`;
@@ -136,7 +136,7 @@ export function clusterShape(plan: Plan): string {
   const staying = instances.flatMap(({ preempts, group }) => (preempts ? [] : [group]));
   const returns = staying.length === 0;
   const isMixed = !returns && staying.length < instances.length;
-  const back = `${returns || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${listOf(staying)}` : ''}`;
+  const back = `${returns || isMixed ? 'fail back' : 'do not fail back'}${isMixed ? `, except for ${joinWithAnd(staying)}` : ''}`;
   if (working.length === 1 && spare.length === 1)
     return `The new cluster is active/passive: ${work} is active, and ${wait} is passive.`;
   const when = `When a failed node recovers, its resource groups ${back}`;
@@ -147,7 +147,7 @@ export function clusterShape(plan: Plan): string {
   return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;
 }
 
-export function listOf(names: readonly string[]): string {
+export function joinWithAnd(names: readonly string[]): string {
   if (names.length > 6) return `${names.slice(0, 5).join(', ')} and ${names.length - 5} more`;
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
@@ -161,7 +161,7 @@ const drawnAddresses = 6;
 
 /**
  * Draws the cluster in ASCII, with one box per node. A box shows the resource groups with their scores, the cloned
- * services and the fence devices of that node.
+ * services and the fencing devices of that node.
  */
 export function drawCluster(plan: Plan): string[] {
   const { clones, services, fenceDevices } = contentsOf(plan);
@@ -194,12 +194,12 @@ export function drawCluster(plan: Plan): string[] {
 }
 
 /** Returns the legend of the cluster drawing: each symbol that the drawing uses, with its meaning. */
-export function signsIn(drawing: readonly string[]) {
+export function buildLegend(drawing: readonly string[]) {
   const meanings = {
     '*': 'the active node in normal operation',
     '?': 'nodes with equal scores, one of which is active',
     o: 'a service that runs on every node',
-    X: 'the fence devices of the node',
+    X: 'the fencing devices of the node',
   };
   return Object.entries(meanings).flatMap(([sign, meaning]) =>
     drawing.some((line) => line.includes(`${sign === 'X' ? ' ' : '|'} ${sign} `)) ? [{ sign, meaning }] : [],
@@ -222,7 +222,7 @@ function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
 /** Returns one line for each VIP and service of a resource group, in start order. */
 function drawGroupMembers({ group, addresses }: PlanInstance, plan: Plan): string[] {
   const held = groupedBy(addresses, ({ resource }) => resource);
-  const lines = primitivesIn(plan, group).flatMap(
+  const lines = listMemberPrimitives(plan, group).flatMap(
     (member) =>
       held.get(member.id)?.map(({ address, prefixLength }) => `    ${address}/${prefixLength}`) ??
       `    ${describeService(member)}`,
@@ -235,7 +235,7 @@ function describeService({ id, agent }: Primitive): string {
   return `${id} (${agent.split(':').at(-1)})`;
 }
 
-/** Returns the names of the nodes that a fence device can fence. */
+/** Returns the names of the nodes that a fencing device can fence. */
 function listFencedNodes({
   attributes: { pcmk_host_list: list = '', pcmk_host_map: map = '' },
 }: Primitive): string[] {

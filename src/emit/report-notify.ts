@@ -34,7 +34,7 @@ export function reportNotifyScripts(plan: Plan) {
  * Returns an example command line for the first generic `notify` script, which runs at every state change. Returns ''
  * if the plan has no such script.
  */
-export function exampleCall(plan: Plan): string {
+export function buildExampleCommand(plan: Plan): string {
   for (const { agent } of contentsOf(plan).notifiers) {
     const readParameter = (parameter: string) =>
       readQuotedWordsForNode(agent.attributes[parameter], plan.nodes[0]?.name);
@@ -55,7 +55,7 @@ const releasingEvents = ['backup', 'fault', 'stop'];
  * undone. A service would keep running in the states that have no script. Nodes that lack the same scripts share one
  * entry.
  */
-export function reportUnstopped(plan: Plan) {
+export function reportMissingNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
   const formatScriptNames = (events: readonly string[]) =>
     events
@@ -84,7 +84,7 @@ export function reportUnstopped(plan: Plan) {
 }
 
 /** True if the outcome belongs to a notify script directive. */
-export function isOfNotifyScript({ path }: Pick<Fate, 'path'>): boolean {
+export function isNotifyScriptOutcome({ path }: Pick<Fate, 'path'>): boolean {
   return /\/notify(?:_(?:master|backup|fault|stop|deleted))?$/.test(path);
 }
 
@@ -111,7 +111,7 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
 const toNotifyParameter = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
 /** Returns the command that a notify resource runs on the given node for each event. */
-export function commandsOn(node: string, agent: Primitive) {
+export function listNotifyCommands(node: string, agent: Primitive) {
   return Object.keys(times).map((event) => ({
     id: agent.id,
     event,

@@ -55,7 +55,7 @@ function explainPolicy(
  * Returns the warning that all VIPs are down when most nodes are down, which Keepalived did not require. Returns '' if
  * a single node can still hold the VIPs.
  */
-export function minorityInWords(
+export function describeMajorityRequirement(
   { quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>,
   nodeCount: number,
 ): string {

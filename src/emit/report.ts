@@ -5,7 +5,7 @@ import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
 import { followingServices } from '../mapping/model/settled-services.ts';
 import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
-import { nameAfterNodes } from '../plan/cluster-name.ts';
+import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Fate, ManualStep, Plan } from '../plan/plan.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
@@ -15,34 +15,34 @@ import { reportPlainScripts } from './plain/report.ts';
 import { renderTemplate } from './render.ts';
 import { reportChecks } from './report-checks.ts';
 import { reportDowntime } from './report-downtime.ts';
+import { reportChangesOnNodes } from './report-installed.ts';
 import {
-  fatesInWords,
-  filesInWords,
-  groupFates,
-  isMissingInclude,
-  manualFatesWithoutStep,
-  reportApproximations,
-} from './report-fates.ts';
-import { reportInstalled } from './report-installed.ts';
-import {
-  clusterShape,
+  buildLegend,
+  describeClusterLayout,
+  describeScores,
   drawCluster,
-  listOf,
+  joinWithAnd,
+  listVipsDownDuringRollback,
   reportInstances,
-  scoresInWords,
-  signsIn,
-  silentAddresses,
 } from './report-instances.ts';
 import {
-  commandsOn,
-  exampleCall,
-  isOfNotifyScript,
+  buildExampleCommand,
+  isNotifyScriptOutcome,
+  listNotifyCommands,
+  reportMissingNotifyScripts,
   reportNotifyScripts,
-  reportUnstopped,
 } from './report-notify.ts';
-import { explainQuorum, minorityInWords } from './report-quorum.ts';
-import { requiredBy } from './script-needs.ts';
-import { isAgent } from './script-page.ts';
+import {
+  findManualOutcomesWithoutStep,
+  formatSourceFiles,
+  groupOutcomesByReason,
+  isMissingInclude,
+  reportApproximations,
+  summariseOutcomes,
+} from './report-outcomes.ts';
+import { describeMajorityRequirement, explainQuorum } from './report-quorum.ts';
+import { listAgentRequirements } from './script-needs.ts';
+import { isAgentFile } from './script-page.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
 function reportBalancing({ balancers = [], fates, instances }: Plan) {
@@ -61,7 +61,7 @@ function reportBalancing({ balancers = [], fates, instances }: Plan) {
 }
 
 /** Lists the files and environment variables from which the secrets are read. Returns '' if the plan has no secrets. */
-function secretSources({ secrets }: Plan): string {
+function describeSecretSources({ secrets }: Plan): string {
   const sources = secrets.map(({ kind, source }) => `the ${kind === 'file' ? kind : 'variable'} ${source}`);
   return [...new Set(sources)].join(', ');
 }
@@ -70,27 +70,27 @@ function secretSources({ secrets }: Plan): string {
  * Lists the packages that templates/scripts/packages.sh installs, by their Debian names, plus the names that differ on
  * RHEL.
  */
-function packagesInWords(plan: Plan): string {
-  const needed = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
-  const further = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
+function describePackages(plan: Plan): string {
+  const needed = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
+  const listExtraPackages = (system: string) => needed.find(([call]) => call === system)?.slice(1) ?? [];
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
-    ...further('needs_debian_packages'),
+    ...listExtraPackages('needs_debian_packages'),
   ];
-  const others = further('needs_fedora_packages').filter((name) => !debian.includes(name));
+  const others = listExtraPackages('needs_fedora_packages').filter((name) => !debian.includes(name));
   const onRhel = others.length > 0 ? `; RHEL uses ${others.join(', ')}` : '';
   return `${debian.join(', ')} (these are Debian's names; Ubuntu 24.04 uses resource-agents-base and resource-agents-extra${onRhel})`;
 }
 
 /** Describes how Corosync reaches each node: by a known IP address or by the node name. */
-function reachInWords(nodes: Plan['nodes']): string {
+function describeCorosyncAddresses(nodes: Plan['nodes']): string {
   const known = nodes.filter(({ addresses }) => addresses.length > 0);
   const named = nodes.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
   const own = known.map(({ name, addresses }) => `${addresses.join(' and ')} (${name})`);
   return [
     ...(own.length > 0 ? [`Corosync uses ${own.join(', ')}.`] : []),
     ...(named.length > 0
-      ? [`Corosync finds ${listOf(named)} by name. A node name must not resolve to 127.0.1.1.`]
+      ? [`Corosync finds ${joinWithAnd(named)} by name. A node name must not resolve to 127.0.1.1.`]
       : []),
     'You can set other addresses in kp2pcm.yaml.',
   ].join(' ');
@@ -100,14 +100,14 @@ function reachInWords(nodes: Plan['nodes']): string {
  * Returns the node that normally holds the most VIPs. The scripts should run there, so that they handle those VIPs
  * without SSH.
  */
-function nodeToRunOn(plan: Plan): string {
+function chooseNodeForScripts(plan: Plan): string {
   const { nodes, instances } = plan;
-  const held = (name: string) =>
+  const countVips = (name: string) =>
     instances.reduce(
       (sum, instance) => sum + (findPreferredNode(plan, instance) === name ? instance.addresses.length : 0),
       0,
     );
-  const [first] = [...nodes].sort((one, other) => held(other.name) - held(one.name));
+  const [first] = [...nodes].sort((one, other) => countVips(other.name) - countVips(one.name));
   return first?.name ?? '';
 }
 
@@ -120,7 +120,7 @@ function reportServiceOffers(plan: Plan) {
   const configured = plan.nodes.filter(({ file }) => file !== undefined);
   const owners = notifiers.map(({ group, agent }) => ({
     group,
-    nodes: configured.map(({ name }) => commandsOn(name, agent)),
+    nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
   // A health check that is not replaced may depend on the service. In that case the notify scripts are kept too.
@@ -140,7 +140,10 @@ function reportServiceOffers(plan: Plan) {
 
 /** Renders MIGRATION.md, the report that an administrator reviews before running the scripts. */
 export function emitReport(plan: Plan): Artefact {
-  const text = renderTemplate('MIGRATION.md', shownWith(ownScript(plan), reportView(plan)));
+  const text = renderTemplate(
+    'MIGRATION.md',
+    prepareStringsForDisplay(createExamplePathReplacer(plan), buildReportView(plan)),
+  );
   // An omitted section leaves extra blank lines. Collapsing them is safe, because line feeds in configuration values
   // have already been escaped.
   return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
@@ -152,67 +155,67 @@ export function emitPlan(plan: Plan): Artefact {
 }
 
 /** Builds the data for MIGRATION.md.hbs and its partials. Every field is always present, even if it is empty. */
-function reportView(plan: Plan) {
+function buildReportView(plan: Plan) {
   const { cluster, nodes, fates, files } = plan;
   const notifyScripts = reportNotifyScripts(plan);
   const drawing = drawCluster(plan);
-  const isToldThere = (fate: Fate) => notifyScripts.length > 0 && isOfNotifyScript(fate);
-  const withoutScripts = fates.filter((fate) => !isToldThere(fate));
-  const differs = groupFates(withoutScripts, 'approximate');
+  const belongsInNotifySection = (fate: Fate) => notifyScripts.length > 0 && isNotifyScriptOutcome(fate);
+  const withoutScripts = fates.filter((fate) => !belongsInNotifySection(fate));
+  const differs = groupOutcomesByReason(withoutScripts, 'approximate');
   const approximations = reportApproximations(plan);
   const others = fates.filter((fate) => !isMissingInclude(fate));
   return {
     planId: plan.planId,
     sources: plan.sources.join(', '),
     clusterName: cluster.name,
-    isNamedByDefault: cluster.name === nameAfterNodes(plan.nodes),
+    isNamedByDefault: cluster.name === buildDefaultClusterName(plan.nodes),
     missingIncludes: [...groupedBy(fates.filter(isMissingInclude), ({ path }) => path)].map(
-      ([path, places]) => ({ path, places: filesInWords(places) }),
+      ([path, places]) => ({ path, places: formatSourceFiles(places) }),
     ),
-    packages: packagesInWords(plan),
-    reach: reachInWords(nodes),
-    runsOn: nodeToRunOn(plan),
-    secretSources: secretSources(plan),
+    packages: describePackages(plan),
+    reach: describeCorosyncAddresses(nodes),
+    runsOn: chooseNodeForScripts(plan),
+    secretSources: describeSecretSources(plan),
     assumedNodes: nodes.flatMap(({ name, variable }) => (variable === undefined ? [] : [{ name, variable }])),
     /**
      * A sentence that names the cluster layout, such as active/passive. It is empty if the layout has no common name.
      */
-    shape: clusterShape(plan),
+    shape: describeClusterLayout(plan),
     drawing,
-    signs: signsIn(drawing),
-    scores: scoresInWords(plan),
-    silent: silentAddresses(plan),
+    signs: buildLegend(drawing),
+    scores: describeScores(plan),
+    silent: listVipsDownDuringRollback(plan),
     downtime: reportDowntime(plan),
-    installed: reportInstalled(plan),
+    installed: reportChangesOnNodes(plan),
     plain: reportPlainScripts(plan),
-    ...decisions(plan),
+    ...reportDecisions(plan),
     instances: reportInstances(plan),
     checks: reportChecks(plan),
     notifyScripts,
-    exampleCall: exampleCall(plan),
-    notifyDiffers: groupFates(fates.filter(isToldThere), 'approximate'),
+    exampleCall: buildExampleCommand(plan),
+    notifyDiffers: groupOutcomesByReason(fates.filter(belongsInNotifySection), 'approximate'),
     balancing: reportBalancing(plan),
     differs,
     approximations,
     hasDifferences: differs.length + approximations.length > 0,
-    unknown: groupFates(others, 'unknown'),
-    ignored: groupFates(others, 'ignored'),
-    fates: fatesInWords(plan),
-    ...quorumAndFencing(plan),
+    unknown: groupOutcomesByReason(others, 'unknown'),
+    ignored: groupOutcomesByReason(others, 'ignored'),
+    fates: summariseOutcomes(plan),
+    ...reportQuorumAndFencing(plan),
     files: files
-      .filter((file) => !isAgent(file))
+      .filter((file) => !isAgentFile(file))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
   };
 }
 
 /** Collects the decisions and manual tasks that the report lists for the administrator. */
-function decisions(plan: Plan) {
-  const steps = (when: ManualStep['when']) =>
+function reportDecisions(plan: Plan) {
+  const listManualSteps = (when: ManualStep['when']) =>
     plan.manualSteps
       .filter((step) => step.when === when)
-      .map(({ title, instruction, from }) => ({ title, instruction, places: filesInWords(from) }));
-  const manual = groupFates(manualFatesWithoutStep(plan), 'manual');
-  const stepsAfter = steps('after');
+      .map(({ title, instruction, from }) => ({ title, instruction, places: formatSourceFiles(from) }));
+  const manual = groupOutcomesByReason(findManualOutcomesWithoutStep(plan), 'manual');
+  const stepsAfter = listManualSteps('after');
   /** The checks and notify scripts that --manage-services would replace, each with its replacement. */
   const offers = [
     ...(plan.offers ?? []).map(({ check, agent, host }) => ({
@@ -221,19 +224,19 @@ function decisions(plan: Plan) {
     })),
     ...reportServiceOffers(plan).map(({ id, unit, group }) => ({ id, what: `systemd:${unit} in ${group}` })),
   ];
-  const minority = minorityInWords(plan.cluster, plan.nodes.length);
-  const unstopped = reportUnstopped(plan);
+  const minority = describeMajorityRequirement(plan.cluster, plan.nodes.length);
+  const unstopped = reportMissingNotifyScripts(plan);
   const faults = (plan.faults ?? []).map(({ summary, detail, help = '', from }) => ({
     summary,
     detail,
     help: help.replace(/^did you mean (.*)\?$/, 'check whether you meant $1'),
-    places: filesInWords(from),
+    places: formatSourceFiles(from),
   }));
   const isNone =
     minority === '' &&
     faults.length + manual.length + stepsAfter.length + offers.length + unstopped.length === 0;
   return {
-    stepsBefore: steps('before'),
+    stepsBefore: listManualSteps('before'),
     /** Problems that the existing Keepalived setup already has. */
     faults,
     minority,
@@ -245,7 +248,7 @@ function decisions(plan: Plan) {
   };
 }
 
-function quorumAndFencing(plan: Plan) {
+function reportQuorumAndFencing(plan: Plan) {
   const { cluster, nodes, fencingLevels, secrets } = plan;
   return {
     quorumPolicy: cluster.quorumPolicy,
@@ -261,7 +264,7 @@ function quorumAndFencing(plan: Plan) {
  * Returns a function that replaces the example path /usr/local/bin/check in a text with the path of a real script from
  * this configuration.
  */
-function ownScript({ scripts = [] }: Plan): (text: string) => string {
+function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => string {
   const own = scripts.find(isCustomScriptRunAsRoot)?.path;
   if (own === undefined) return (text) => text;
   return (text) => text.replace(/\/usr\/local\/bin\/check(?![\w./-])/g, () => own);
@@ -271,11 +274,11 @@ function ownScript({ scripts = [] }: Plan): (text: string) => string {
  * Applies a text replacement to every string in a nested value, and escapes control characters. The escaping matters
  * because the report is also read in terminals.
  */
-function shownWith<T>(named: (text: string) => string, value: T): T {
+function prepareStringsForDisplay<T>(named: (text: string) => string, value: T): T {
   if (typeof value === 'string') return visibleLine(named(value)) as T;
-  if (Array.isArray(value)) return value.map((item) => shownWith(named, item)) as T;
+  if (Array.isArray(value)) return value.map((item) => prepareStringsForDisplay(named, item)) as T;
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, shownWith(named, field)]),
+    Object.entries(value).map(([name, field]) => [name, prepareStringsForDisplay(named, field)]),
   ) as T;
 }

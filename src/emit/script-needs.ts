@@ -53,7 +53,7 @@ function lookUpRequirement(agent: string): Requirement {
 /**
  * Lists the programs and packages that the given agents need, as calls of shell functions in templates/scripts/plan.sh.
  */
-export function requiredBy(agents: readonly string[]): string[][] {
+export function listAgentRequirements(agents: readonly string[]): string[][] {
   const all = [...new Set(agents)].sort().map(lookUpRequirement);
   const listPackages = (system: 'debian' | 'fedora') =>
     all.flatMap((requirement) => requirement[system]?.split(' ') ?? []);
@@ -154,7 +154,7 @@ export function listPlanFacts(plan: Plan): CommandWord[][] {
       ...(user === '' && group === '' ? [] : ['as', user]),
       ...(group === '' ? [] : [group]),
     ]),
-    ...requiredBy(primitives.map(({ agent }) => agent)),
+    ...listAgentRequirements(primitives.map(({ agent }) => agent)),
     ...listPlacementDependencies(plan),
     ...listFailbackDelays(plan),
     ...(checked.length > 0 ? [['replaces_checks', ...checked]] : []),

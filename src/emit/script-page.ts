@@ -1,6 +1,6 @@
 import { agentText } from '../../templates/agents/index.ts';
 import { profileOf } from '../plan/contents.ts';
-import { secondsInWords } from '../plan/failover-time.ts';
+import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan, PlanFile } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect } from '../translation.ts';
@@ -38,7 +38,7 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
     profile: profileOf(plan),
     clusterName: cluster.name,
     tokenMs: `${cluster.tokenMs}`,
-    failover: secondsInWords(cluster.failoverMs),
+    failover: formatSeconds(cluster.failoverMs),
     takeoverS: `${Math.ceil(takeoverMs / 1000)}`,
     /** The pcs version whose syntax the commands use, or null if the commands work with all supported versions. */
     pcs: pcs === 'portable' ? null : pcs,
@@ -48,7 +48,7 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
     literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
     /** The plan-specific files to install on the nodes. Agents are excluded, because they go below the first page. */
     files: files
-      .filter((file) => !isAgent(file))
+      .filter((file) => !isAgentFile(file))
       .map(({ node, ...file }) => ({
         ...file,
         /** The only node that gets the file, or null if all nodes get it. */
@@ -58,7 +58,7 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
   };
 }
 
-export function isAgent({ content }: Pick<PlanFile, 'content'>): boolean {
+export function isAgentFile({ content }: Pick<PlanFile, 'content'>): boolean {
   return Object.values(agentText).some((text) => text === content);
 }
 
@@ -113,8 +113,8 @@ function listAssumedNodes({ nodes, instances }: Plan): string[] {
 
 function describeInstalledFiles(files: readonly PlanFile[]): string {
   const kinds = [
-    ...(files.some(isAgent) ? ["kp2pcm's agents (listed below)"] : []),
-    ...(files.every(isAgent) ? [] : ['the files in install_plan_files() below']),
+    ...(files.some(isAgentFile) ? ["kp2pcm's agents (listed below)"] : []),
+    ...(files.every(isAgentFile) ? [] : ['the files in install_plan_files() below']),
   ];
   return kinds.length > 0 ? kinds.join(' and ') : 'no agents, and packages only with --install';
 }

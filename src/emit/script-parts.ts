@@ -44,7 +44,9 @@ const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
 
 const usesOwnVipAgent = (plan: Plan) =>
-  contentsOf(plan).primitives.some(({ agent }) => /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)));
+  contentsOf(plan).primitives.some(({ agent }) =>
+    /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
+  );
 
 const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
 

@@ -8,7 +8,7 @@ import { describeBuild, thisBuild } from './build-identity.ts';
 import { embedScript, formatPart, formatSection, lastLines, type Script } from './carried-scripts.ts';
 import { wrapText } from './escaped-text.ts';
 import { renderTemplate } from './render.ts';
-import { buildFirstPageView, isAgent } from './script-page.ts';
+import { buildFirstPageView, isAgentFile } from './script-page.ts';
 import { type ScriptName, scriptNames, selectScriptParts } from './script-parts.ts';
 
 /**
@@ -79,7 +79,7 @@ function layOutScript(
 
 /** Returns the sections that only migrate.sh has: the agents that it installs, and the other scripts that it writes. */
 function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: readonly Script[]): Section[] {
-  const agents = plan.files.filter(isAgent);
+  const agents = plan.files.filter(isAgentFile);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
   return [
     ...(agents.length > 0

@@ -1,4 +1,4 @@
-import { secondsInWords } from '../plan/failover-time.ts';
+import { formatSeconds } from '../plan/failover-time.ts';
 import type { Plan } from '../plan/plan.ts';
 
 /**
@@ -6,5 +6,5 @@ import type { Plan } from '../plan/plan.ts';
  */
 export function explainToken({ cluster: { tokenMs, failoverMs } }: Plan): string {
   const timers = `token=${tokenMs} token_coefficient=0`;
-  return `COROSYNC: the failover time of ${secondsInWords(failoverMs)} in MIGRATION.md needs ${timers}, which this file does not set. Write both into the totem section of corosync.conf on every node, or run: pcs cluster config update totem ${timers}`;
+  return `COROSYNC: the failover time of ${formatSeconds(failoverMs)} in MIGRATION.md needs ${timers}, which this file does not set. Write both into the totem section of corosync.conf on every node, or run: pcs cluster config update totem ${timers}`;
 }

@@ -7,7 +7,7 @@ import { isXmlText } from '../quote-xml.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 import type { PcsDialect, TargetName } from '../translation.ts';
 import { renderAnsibleVariables } from './ansible.ts';
-import { cibXml } from './cib.ts';
+import { renderCibXml } from './cib.ts';
 import { hasLiteralShellCharacters } from './command-words.ts';
 import { layOutCommands } from './commands.ts';
 import { isCrmshText, renderCrmshConfiguration } from './crmsh.ts';
@@ -47,7 +47,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
 
 const writers: Readonly<Record<TargetName, (plan: Plan, pcs?: PcsDialect) => string>> = {
   'configure.sh': renderConfigureScript,
-  'cib.xml': cibXml,
+  'cib.xml': renderCibXml,
   'configure.crm': renderCrmshConfiguration,
   'ha_cluster.yml': renderAnsibleVariables,
   'install-files.sh': renderInstallFilesScript,

@@ -7,7 +7,7 @@ import type { Companion } from '../companion/companion.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { hasCommandPassword } from '../keepalived/secrets.ts';
 import { walkBound } from '../keepalived/words/bound-directive.ts';
-import { distinctRuleIds, ElementIds } from '../plan/element-ids.ts';
+import { ElementIds, makeRuleIdsUnique } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
   ClusterSettings,
@@ -164,7 +164,7 @@ function assemblePlan(
     instances,
     properties: collectList(made, 'properties'),
     resources,
-    constraints: distinctRuleIds(collectList(made, 'constraints'), resources),
+    constraints: makeRuleIdsUnique(collectList(made, 'constraints'), resources),
     colocations: collectList(made, 'colocations'),
     orders: [...collectList(made, 'orders'), ...orders],
     ...(followed.length > 0 && { followed }),

@@ -2,7 +2,7 @@ import type { ReaderLine } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, walkBound } from '../keepalived/words/bound-directive.ts';
-import { type Fate, type FateKind, isLoss, lineOf, placeOf } from '../plan/plan.ts';
+import { type Fate, type FateKind, lineOf, needsWorkaround, placeOf } from '../plan/plan.ts';
 import type { RuleOutcome } from './contribution.ts';
 import type { ExampleNames } from './default-outcomes/entry.ts';
 import { defaultOutcomeOf } from './default-outcomes/index.ts';
@@ -59,7 +59,7 @@ function decideOutcome(
   }
   const defaultOutcome = defaultOutcomeOf(bound.keywords, names);
   const words =
-    isLoss(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
+    needsWorkaround(defaultOutcome.fate) && isEmptyBlock(bound, ignored) ? emptyBlockOutcome : defaultOutcome;
   return { ...common, ...words, rule: defaultRuleName };
 }
 

@@ -7,7 +7,7 @@ const longestName = 32;
  * Builds the default cluster name from the sorted host names without their domains, such as `lb1-lb2`. An IP address is
  * kept whole, with hyphens for dots. If the result is too long, the name is `FIRST-HOST-cluster`.
  */
-export function nameAfterNodes(nodes: readonly { readonly name: string }[]): string {
+export function buildDefaultClusterName(nodes: readonly { readonly name: string }[]): string {
   const hosts = nodes
     .map(({ name }) => (/^[\d.]+$/.test(name) ? name.replaceAll('.', '-') : name.replace(/\..*/, '')))
     .sort(compareText);

@@ -70,7 +70,7 @@ export function toAttributeName(prefix: string, name: string): string {
  * Appends a number to the ID of a location rule if a resource or another rule already uses that ID. A rule ID such as
  * `VI_1-interface-eth0` could also be the name of an instance. pcs generates the IDs of the other location constraints.
  */
-export function distinctRuleIds(
+export function makeRuleIdsUnique(
   constraints: readonly Constraint[],
   resources: readonly Resource[],
 ): Constraint[] {

@@ -25,6 +25,6 @@ export const schedulerPauseMs = 1000;
  * Formats milliseconds as seconds with one decimal, such as `3.6 s`. Failover times are not known more precisely than
  * that.
  */
-export function secondsInWords(milliseconds: number): string {
+export function formatSeconds(milliseconds: number): string {
   return `${Math.round(milliseconds / 100) / 10} s`;
 }

@@ -295,10 +295,10 @@ export type Fate = Place &
 
 /** Builds an outcome with its reason. The workaround is included only if the outcome is approximate or manual. */
 export function fateInWords(fate: FateKind, reason: string, wayOut: string): FateInWords {
-  return isLoss(fate) ? { fate, reason, wayOut } : { fate, reason };
+  return needsWorkaround(fate) ? { fate, reason, wayOut } : { fate, reason };
 }
 
-export function isLoss(fate: FateKind): fate is LossKind {
+export function needsWorkaround(fate: FateKind): fate is LossKind {
   return lossKinds.some((kind) => kind === fate);
 }
 

@@ -1,6 +1,6 @@
 import { quoteForComment } from '../diff/comment-text.ts';
 import { escapeLiteralText } from '../emit/render.ts';
-import { listOf } from '../emit/report-instances.ts';
+import { joinWithAnd } from '../emit/report-instances.ts';
 import { visibleJson, visibleLine } from '../shell/quote-text.ts';
 import type { Survey, SurveyedCluster } from './survey.ts';
 
@@ -94,7 +94,7 @@ function renderAsMarkdown(survey: Survey): string {
   const rows = survey.clusters.map((cluster) => [
     toCell([labelCluster(cluster), ...listRemarks(cluster)]),
     toCell(cluster.nodes.map(({ name }) => name)),
-    quote(listOf(cluster.vips)) || 'none',
+    quote(joinWithAnd(cluster.vips)) || 'none',
     toCell(cluster.wrongToday),
     toCell(cluster.manualSteps),
     toCell(cluster.agents),

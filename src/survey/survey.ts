@@ -2,7 +2,7 @@ import { hasErrors } from '../../grammar/source/diagnostic.ts';
 import { groupHosts } from '../cluster/host-groups.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
-import { nameAfterNodes } from '../plan/cluster-name.ts';
+import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { readNodes } from '../read-nodes.ts';
@@ -103,7 +103,7 @@ export function describeGroup(
   const vips = hosts.flatMap(({ instances }) => instances.flatMap(({ addresses }) => addresses));
   const errors = (translation?.diagnostics ?? []).filter(({ severity }) => severity === 'error');
   return {
-    name: nameAfterNodes(nodes),
+    name: buildDefaultClusterName(nodes),
     ...assessment,
     nodes,
     vips: [...new Map(vips.map(({ address }) => [addressKey(address), address.text])).values()],

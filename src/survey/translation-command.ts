@@ -1,4 +1,4 @@
-import { nameAfterNodes } from '../plan/cluster-name.ts';
+import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
 /** A host name, and the file or directory that contains the host's configuration. */
@@ -20,7 +20,7 @@ export function toArgument({ name, path }: HostFile): string {
 export function createCommandWriter(flags: readonly string[]): (hosts: readonly HostFile[]) => string {
   const counts = new Map<string, number>();
   return (hosts) => {
-    const name = nameAfterNodes(hosts);
+    const name = buildDefaultClusterName(hosts);
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
     // Cluster names cannot contain a dot, so the numbered directory cannot collide with another cluster's.

@@ -8,11 +8,11 @@ import {
   type TrackedObject,
   withTracked,
 } from '../keepalived/election.ts';
-import { primitivesIn, servicesOf } from '../plan/contents.ts';
+import { listMemberPrimitives, servicesOf } from '../plan/contents.ts';
 import {
   type Fate,
-  isLoss,
   lineOf,
+  needsWorkaround,
   type Place,
   type Plan,
   type PlanInstance,
@@ -130,7 +130,7 @@ export function findPlanInstance(
 
 function findInexactOutcomes({ fates }: Plan, lines: readonly Place[]): Fate[] {
   const keys = new Set(lines.map(lineOf));
-  return fates.filter((fate) => isLoss(fate.fate) && keys.has(lineOf(fate)));
+  return fates.filter((fate) => needsWorkaround(fate.fate) && keys.has(lineOf(fate)));
 }
 
 /** Returns the source lines that influence the elections of a group. */
@@ -167,7 +167,7 @@ function replaceChecksWithServices(
   { group: id }: PlanInstance,
   plan: Plan,
 ): ElectionGroup {
-  const members = primitivesIn(plan, id);
+  const members = listMemberPrimitives(plan, id);
   const services = servicesOf(plan).flatMap((service) => {
     if (service.origin.rule === 'managed-service') return [];
     const needed = plan.colocations.find(

@@ -17,7 +17,7 @@ import {
   usualConditions,
 } from '../keepalived/election.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
-import { contentsOf, primitivesIn, servicesOf } from '../plan/contents.ts';
+import { contentsOf, listMemberPrimitives, servicesOf } from '../plan/contents.ts';
 import { attributePrefixes, toAttributeName } from '../plan/element-ids.ts';
 import type { Constraint, Group, Place, Plan, PlanInstance, Primitive } from '../plan/plan.ts';
 import type { PacemakerState, Placement, Scheduler, VerificationSubject } from './compare.ts';
@@ -229,7 +229,7 @@ export class RunningServices {
   constructor({ plan, elections }: Pick<VerificationSubject, 'plan' | 'elections'>) {
     const services = new Set(servicesOf(plan));
     const units = contentsOf(plan).groups.flatMap(({ id: group }) =>
-      primitivesIn(plan, group)
+      listMemberPrimitives(plan, group)
         .filter((member) => services.has(member))
         .flatMap(({ agent }) => unitsOfAgent(agent).map((unit) => ({ unit, group }))),
     );

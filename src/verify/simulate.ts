@@ -13,7 +13,7 @@ import {
   settle,
   trackedBy,
 } from '../keepalived/election.ts';
-import { secondsInWords } from '../plan/failover-time.ts';
+import { formatSeconds } from '../plan/failover-time.ts';
 import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
 import { GroupHistory, listLiveHolders, type VerificationSubject } from './compare.ts';
 import { findAnnouncedDeviations, findPlanInstance } from './deviations.ts';
@@ -254,7 +254,7 @@ function describeKeepalivedDelay(
 ): string {
   const isScript = 'object' in event && event.object.kind === 'script';
   const longestMs = settledMs + (isScript ? getDetectionTimeMs(event, watched) : 0);
-  return longestMs === 0 ? ' at once' : ` within ${secondsInWords(longestMs)}`;
+  return longestMs === 0 ? ' at once' : ` within ${formatSeconds(longestMs)}`;
 }
 
 function describePacemakerDelay(
@@ -266,5 +266,5 @@ function describePacemakerDelay(
   // Pacemaker's time is a typical value, whereas Keepalived's timers give an upper limit.
   const usualMs =
     event.kind === 'dies' ? plan.cluster.failoverMs : getDetectionTimeMs(event, watched) + moveMs;
-  return ` in about ${secondsInWords(usualMs)}`;
+  return ` in about ${formatSeconds(usualMs)}`;
 }

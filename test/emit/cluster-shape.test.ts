@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { clusterShape, reportInstances } from '../../src/emit/report-instances.ts';
+import { describeClusterLayout, reportInstances } from '../../src/emit/report-instances.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
@@ -24,7 +24,7 @@ it.each([
     vrrpInstance({ id: 1, priority: one, lines: first }) +
     vrrpInstance({ id: 2, priority: two, lines: second });
   const { plan } = translateNodes({ a: node(150, 100), b: node(100, 150), c: node(50, 50) });
-  expect(plan && clusterShape(plan)).toBe(shape);
+  expect(plan && describeClusterLayout(plan)).toBe(shape);
 });
 
 it.each([
@@ -37,6 +37,6 @@ it.each([
     a: vrrpInstance({ id: 1, priority: 150 }),
     b: check + vrrpInstance({ id: 1, priority: 100, lines: 'track_script {\nchk\n}' }),
   });
-  expect(plan && clusterShape(plan)).toContain(`: ${active} is active`);
+  expect(plan && describeClusterLayout(plan)).toContain(`: ${active} is active`);
   expect(plan && reportInstances(plan)[0]?.placement).toContain(words);
 });

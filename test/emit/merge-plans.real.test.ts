@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import type { AddressForm } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
@@ -26,7 +26,7 @@ const program = fileURLToPath(new URL('../../templates/scripts/merge-plans.py', 
 
 /** What migrate.sh makes of a cluster that runs the first plan, with these changes, for the second one. */
 function merge(before: Plan, after: Plan, live: (cib: string) => string = (cib) => cib) {
-  const [old, fresh] = [cibXml(before), cibXml(after)];
+  const [old, fresh] = [renderCibXml(before), renderCibXml(after)];
   const [first, next] = [join(folder, 'first.xml'), join(folder, 'next.xml')];
   // The last is there after a run that was interrupted.
   const plans = [fresh, old, fresh].map((text, index) => fileOf(`${index}.xml`, text));
@@ -64,7 +64,7 @@ describe.skipIf(!requireTool('python3'))('the change from one plan to the next',
     for (const [index, [name, plan]] of plans.entries()) {
       const [former, before] = plans.at(index - 1) ?? [name, plan];
       expect(contentOfCib(merge(before, plan).cib), `${former} to ${name}`).toEqual(
-        contentOfCib(cibXml(plan)),
+        contentOfCib(renderCibXml(plan)),
       );
     }
   });

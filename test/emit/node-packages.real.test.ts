@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { requiredBy } from '../../src/emit/script-needs.ts';
+import { listAgentRequirements } from '../../src/emit/script-needs.ts';
 import { requireTool } from '../require-tool.ts';
 
 /** What a plan with this agent needs, besides what templates/scripts/packages.sh has for all. */
@@ -10,7 +10,7 @@ function needed(agent: string, list: 'requirements' | 'debian' | 'fedora'): stri
     . templates/scripts/packages.sh
     "$@"
     echo "\${${list === 'requirements' ? 'requirements[*]' : `plan[${list}]`}}"`;
-  const calls = requiredBy([agent]);
+  const calls = listAgentRequirements([agent]);
   const words = calls.map((call) => call.map((word) => `'${word}'`).join(' ')).join('\n');
   return execFileSync('bash', ['-c', program, 'bash', 'eval', words], { encoding: 'utf8' }).trim().split(' ');
 }

@@ -13,8 +13,8 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { cibXml } from '../../src/emit/cib.ts';
-import { listPlacementDependencies, requiredBy } from '../../src/emit/script-needs.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
+import { listAgentRequirements, listPlacementDependencies } from '../../src/emit/script-needs.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -35,8 +35,8 @@ export class ReactingWorld extends CorosyncWorld {
     for (const node of nodes)
       for (const name of ['on', 'boot']) this.lay(`${name}/${node}-keepalived`, 'yes\n');
     this.lay('planned', formatPlannedVips(plan));
-    this.lay('planned-cib', cibXml(plan));
-    const [[, ...needed] = []] = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
+    this.lay('planned-cib', renderCibXml(plan));
+    const [[, ...needed] = []] = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
     for (const name of needed) {
       const path = name.startsWith('ocf:')
         ? name.replace('ocf', 'agents').replaceAll(':', '/')
@@ -73,7 +73,7 @@ export class ReactingWorld extends CorosyncWorld {
   laySecondPlan(next: Plan): void {
     this.layScripts(next);
     this.lay('planned-next', formatPlannedVips(next));
-    this.lay('planned-cib', cibXml(next));
+    this.lay('planned-cib', renderCibXml(next));
   }
 
   /** Lists the nodes that hold a VIP on an interface other than lo. */

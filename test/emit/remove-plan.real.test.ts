@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import { planOf } from '../docs/fixture-plans.ts';
 import { requireTool } from '../require-tool.ts';
 
@@ -26,7 +26,7 @@ it.skipIf(!requireTool('cibadmin'))(
   () => {
     const plan = planOf('start/haproxy-pair');
     const file = join(folder, 'cib.xml');
-    const added = cibXml(plan)
+    const added = renderCibXml(plan)
       .replace('</resources>', '<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>$&')
       .replace('</constraints>', references);
     writeFileSync(file, added);

@@ -4,7 +4,7 @@ import {
   defaultOutcomePaths,
   listPossibleOutcomes,
 } from '../../src/mapping/default-outcomes/index.ts';
-import { isLoss } from '../../src/plan/plan.ts';
+import { needsWorkaround } from '../../src/plan/plan.ts';
 import { knownPaths, placedKeywords } from '../grammar/keyword-paths.ts';
 
 const defaultOutcomes = placedKeywords.map(({ path, spec }) => ({ path, spec, ...defaultOutcomeOf(path) }));
@@ -44,7 +44,7 @@ describe('defaultOutcomeOf', () => {
 
   it('has a workaround wherever something is lost or left to do, and only there', () => {
     for (const { path, fate, wayOut } of defaultOutcomes)
-      expect(wayOut !== undefined, path.join('/')).toBe(isLoss(fate));
+      expect(wayOut !== undefined, path.join('/')).toBe(needsWorkaround(fate));
   });
 
   it('speaks in single lines that end with a full stop and have no gap to be filled in', () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
@@ -38,7 +38,7 @@ describe.skipIf(!requireTool('crm_simulate'))('an interface that the nodes call 
       lb1: node('eth0', 150, '7'),
       lb2: node('enp1s0f0', 100, '7'),
     });
-    const cib = cibXml(plan);
+    const cib = renderCibXml(plan);
     expect(startedOn(cib, 'lb1')).toMatchObject({ ip: '192.0.2.50', nic: 'eth0', iflabel: '7' });
     expect(startedOn(cib, 'lb2')).toMatchObject({ ip: '192.0.2.50', nic: 'enp1s0f0', iflabel: '7' });
     expect(plan.fates.filter(({ path }) => path.includes('192.0.2.50')).map(({ fate }) => fate)).toEqual([

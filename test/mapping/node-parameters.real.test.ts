@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, inject, it } from 'vitest';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** The parameters that Pacemaker gives to the probe of each resource on a node. */
 function probesOn(plan: Plan, node: string): Map<string | undefined, Record<string, string | undefined>> {
   const [file, graph] = [join(folder, 'cib.xml'), join(folder, 'graph.xml')];
-  writeFileSync(file, cibXml(plan));
+  writeFileSync(file, renderCibXml(plan));
   execFileSync('crm_simulate', ['-x', file, '-S', '-u', node, '-G', graph]);
   const probes = elementsOf(parseXml(readFileSync(graph, 'utf8')), 'action_set')
     .flatMap((set) => elementsOf(set, 'rsc_op'))

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { emitReport } from '../../src/emit/report.ts';
 import { chooseProfile } from '../../src/mapping/profile.ts';
-import { nameAfterNodes } from '../../src/plan/cluster-name.ts';
+import { buildDefaultClusterName } from '../../src/plan/cluster-name.ts';
 import { contentsOf } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/translation.ts';
@@ -157,7 +157,7 @@ describe('the name of the cluster', () => {
       'frankfurt-production-bal-cluster',
     ],
   ])('comes from the nodes %j', (names, expected) => {
-    expect(nameAfterNodes(names.map((name) => ({ name })))).toBe(expected);
+    expect(buildDefaultClusterName(names.map((name) => ({ name })))).toBe(expected);
   });
 
   it('stays that of the earlier plan, unless an option changes it or pcs would refuse it', () => {

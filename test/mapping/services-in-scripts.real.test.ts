@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { configurationXml } from '../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -34,7 +34,7 @@ class Simulation {
   constructor(plan: Plan) {
     const empty = execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' });
     const made = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
-      configurationXml(plan).join('\n'),
+      renderConfigurationXml(plan).join('\n'),
     );
     const up = { kp_interface_eth0: '0' };
     writeFileSync(this.file, setOnlineNodes(made, new Map(plan.nodes.map(({ name }) => [name, up]))));

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { fixturePlans } from '../docs/fixture-plans.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -43,7 +43,7 @@ describe.skipIf(!ready)('the commands that workarounds give', () => {
 
   it.each([...lists.values()])('change the cluster of $name: $lines.0', ({ plan, lines }) => {
     const file = join(folder, 'cib.xml');
-    writeFileSync(file, cibXml(plan));
+    writeFileSync(file, renderCibXml(plan));
     for (const line of lines) {
       const before = readFileSync(file, 'utf8');
       const { status, stderr } = spawnSync('bash', ['-c', line.replace(/^pcs /, `pcs -f '${file}' `)], {

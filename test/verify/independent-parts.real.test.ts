@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { CrmSimulation, createProgramRunner, type RunProgram } from '../../src/cli/verify/crm-simulation.ts';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import { Comparison } from '../../src/verify/compare.ts';
 import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { useWorkplace } from '../cli/cli-run.ts';
@@ -26,7 +26,7 @@ it.skipIf(!requireTool('crm_simulate'))(
       runs++;
       return createProgramRunner(process.env)(...call);
     };
-    const simulation = new CrmSimulation(cibXml(subject.plan), subject, { run, directory: path() });
+    const simulation = new CrmSimulation(renderCibXml(subject.plan), subject, { run, directory: path() });
     const comparison = new Comparison(subject, simulation);
     await comparison.runScenarios(scenarios, 2);
     expect(comparison.result()).toMatchObject({ scenarios: 276, differences: [] });

@@ -7,7 +7,7 @@ import {
   CrmSimulation,
   createProgramRunner,
 } from '../../src/cli/verify/crm-simulation.ts';
-import { cibXml } from '../../src/emit/cib.ts';
+import { renderCibXml } from '../../src/emit/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { Translation } from '../../src/translation.ts';
 import {
@@ -97,7 +97,7 @@ export async function verifyWithCrmSimulate(
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-verify-'));
   try {
     const [version = ''] = /\d[\d.]+/.exec(spawnSync('crm_simulate', ['--version']).output.join('')) ?? [];
-    const cib = adaptCibToVersion(version, cibXml(tested));
+    const cib = adaptCibToVersion(version, renderCibXml(tested));
     const real = new CrmSimulation(cib, subject, {
       run: createProgramRunner(process.env),
       directory: folder,

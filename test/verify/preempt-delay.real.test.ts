@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { configurationXml } from '../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../src/emit/cib.ts';
 import { parsePlacements, placementKey } from '../../src/verify/compare.ts';
 import {
   type Attributes,
@@ -30,7 +30,7 @@ class Cluster {
     this.plan = plan;
     const empty = execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' });
     const cib = empty.replace(/<configuration>[\s\S]*<\/configuration>/, () =>
-      configurationXml(plan).join('\n'),
+      renderConfigurationXml(plan).join('\n'),
     );
     writeFileSync(this.file, setOnlineNodes(cib, new Map(Object.entries(attributes))));
   }

@@ -1,4 +1,4 @@
-import { nameAfterNodes } from '../../plan/cluster-name.ts';
+import { buildDefaultClusterName } from '../../plan/cluster-name.ts';
 import { contentsOf } from '../../plan/contents.ts';
 import type { Place, Plan } from '../../plan/plan.ts';
 import { visibleLine } from '../../shell/quote-text.ts';
@@ -6,7 +6,7 @@ import type { PcsDialect } from '../../translation.ts';
 import { argvOf, type CommandWord, quoteWord, type ScriptCommand } from '../command-words.ts';
 import { layOutCommands } from '../commands.ts';
 import { wrapText } from '../escaped-text.ts';
-import { formatSourceLines } from '../report-fates.ts';
+import { formatSourceLines } from '../report-outcomes.ts';
 import { insertSecretVariables } from '../secret-variables.ts';
 
 const lineWidth = 120;
@@ -19,7 +19,7 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   const commands = layOutCommands(plan, pcs);
   // The real node names are known only when the script runs.
   const namesCluster =
-    plan.nodes.some(({ variable }) => variable) && plan.cluster.name === nameAfterNodes(plan.nodes);
+    plan.nodes.some(({ variable }) => variable) && plan.cluster.name === buildDefaultClusterName(plan.nodes);
   const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
     commands
       .filter((command) => command.step === step)

@@ -1,9 +1,9 @@
 import { agentPath } from '../../../templates/agents/index.ts';
-import { contentsOf, primitivesIn } from '../../plan/contents.ts';
+import { contentsOf, listMemberPrimitives } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { quoteText, visibleLine } from '../../shell/quote-text.ts';
 import { createNodeArgumentBuilder } from '../command-words.ts';
-import { isAgent } from '../script-page.ts';
+import { isAgentFile } from '../script-page.ts';
 
 /**
  * Quotes and joins arguments into a shell command for a node. The templates quote the result again, as one argument of
@@ -22,7 +22,9 @@ const harmlessAgents =
 /** Lists the IDs of the resources that stay unmanaged until the cutover. */
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
   return contentsOf(plan)
-    .outermost.filter(({ id }) => !primitivesIn(plan, id).every(({ agent }) => harmlessAgents.test(agent)))
+    .outermost.filter(
+      ({ id }) => !listMemberPrimitives(plan, id).every(({ agent }) => harmlessAgents.test(agent)),
+    )
     .map(({ id }) => id);
 }
 
@@ -35,7 +37,7 @@ export function listUnits(plan: Plan) {
     const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
     /** The nodes on which the unit may run. A single entry with the node null means all nodes. */
     const places = banned.length === 0 ? [{ node: null }] : allowed.map(({ name }) => ({ node: word(name) }));
-    return primitivesIn(plan, id)
+    return listMemberPrimitives(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
       .map((primitive) => ({ places, ...describeUnit(primitive) }));
   });
@@ -116,7 +118,7 @@ export function listCleanupCommands(plan: Plan): string[] {
   const filters = contentsOf(plan)
     .primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:no-accept')
     .map(({ id }) => `test ! -x ${filter} || ${joinCommand(`OCF_RESOURCE_INSTANCE=${id}`, filter, 'stop')}`);
-  const installed = plan.files.filter((file) => isAgent(file) || file.path.endsWith('.d/kp2pcm.conf'));
+  const installed = plan.files.filter((file) => isAgentFile(file) || file.path.endsWith('.d/kp2pcm.conf'));
   const paths = new Set([
     ...installed.map(({ path }) => path),
     ...listUnits(plan).map(({ pacemakerDropIn }) => pacemakerDropIn),

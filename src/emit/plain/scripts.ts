@@ -6,7 +6,7 @@ import { describeBuild, thisBuild } from '../build-identity.ts';
 import { createNodeArgumentBuilder, hasLiteralShellCharacters } from '../command-words.ts';
 import { countCorosyncLinks } from '../commands.ts';
 import { renderTemplate } from '../render.ts';
-import { requiredBy } from '../script-needs.ts';
+import { listAgentRequirements } from '../script-needs.ts';
 import { listSecretVariables } from '../secret-variables.ts';
 import { layOutPlainCommands, wrapWords } from './commands.ts';
 import {
@@ -134,7 +134,7 @@ export function listNameArguments({ nodes }: Plan) {
 
 /** Lists the programs and resource agents that must be installed on every node. */
 function listPrograms(plan: Plan): string[] {
-  const needs = requiredBy(contentsOf(plan).primitives.map(({ agent }) => agent));
+  const needs = listAgentRequirements(contentsOf(plan).primitives.map(({ agent }) => agent));
   const ofAgents = needs.find(([call]) => call === 'needs_programs')?.slice(1) ?? [];
   const pathOf = (name: string) => name.replace(/^ocf:(.*):/, '/usr/lib/ocf/resource.d/$1/');
   return ['pcs', 'corosync', 'crm_simulate', 'pkill', ...ofAgents.map(pathOf)];

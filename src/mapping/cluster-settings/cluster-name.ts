@@ -1,4 +1,4 @@
-import { isClusterName, nameAfterNodes } from '../../plan/cluster-name.ts';
+import { buildDefaultClusterName, isClusterName } from '../../plan/cluster-name.ts';
 import type { TranslateOptions } from '../../translation.ts';
 
 /**
@@ -12,7 +12,7 @@ export function chooseClusterName(
   if (clusterName !== undefined) return { name: clusterName, why: 'as given on the command line' };
   const configured = companion?.cluster.name;
   if (configured) return { name: configured.value, why: `as set in ${companion.file}` };
-  const name = nameAfterNodes(nodes);
+  const name = buildDefaultClusterName(nodes);
   const earlier = earlierPlan?.cluster.name;
   // The earlier name is validated, because somebody may have edited plan.json.
   if (earlier !== undefined && earlier !== name && isClusterName(earlier))

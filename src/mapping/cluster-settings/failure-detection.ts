@@ -3,7 +3,7 @@ import { configuredIn } from '../../cluster/failover-cluster.ts';
 import { masterDownMs as masterDownOf, skewMs } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import { pauseFactor, restMs, secondsInWords, tokenFactor } from '../../plan/failover-time.ts';
+import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
 import type { Downtime, Property } from '../../plan/plan.ts';
 import { isPlainAddress } from '../addresses/virtual-address.ts';
 import { assignOutcome, createOrigin, type RuleOutcome } from '../contribution.ts';
@@ -34,7 +34,7 @@ export const failureDetection: Rule = {
     const slower = failoverMs < shortestMs;
     const fidelity = slower ? 'approximate' : 'equivalent';
     const chosen = reason ? `${reason}; ` : '';
-    const why = `${chosen}Keepalived took up to ${secondsInWords(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${secondsInWords(afterMs)}`;
+    const why = `${chosen}Keepalived took up to ${formatSeconds(failoverMs)} to take over the VIPs of a failed node; with this token they are up on another node after about ${formatSeconds(afterMs)}`;
     const isFast = chooseProfile(context.options) === 'fast';
     return {
       cluster: {
@@ -169,8 +169,8 @@ function warnOfLateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | 
   const firstMs = first ? estimateNodeFailureMs(tokenMs, [{ ...group, addresses: [first] }]) : lastMs;
   if (lastMs - firstMs <= unnoticedMs) return [];
   return report(pacemakerFindings.lateAddresses, {
-    summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${secondsInWords(lastMs - firstMs)} after the first`,
-    detail: `With Keepalived, all of them were up after ${secondsInWords(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
+    summary: `after a node failure the last of the ${group.addresses.length} VIPs of ${group.id} is up about ${formatSeconds(lastMs - firstMs)} after the first`,
+    detail: `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. Pacemaker starts them one after the other, in the order of keepalived.conf.`,
     at: first?.address.first.from.directive.span,
     help: group.addresses.every(isPlainAddress)
       ? 'use --addresses migrating, so that the VIPs share one resource and start together'
@@ -184,7 +184,7 @@ function warnOfSlowerFailover(
   line: BoundDirective | undefined,
 ): Diagnostic {
   return report(pacemakerFindings.fasterThanCorosync, {
-    summary: `failover after a node failure takes about ${secondsInWords(afterMs)} instead of ${secondsInWords(beforeMs)}`,
+    summary: `failover after a node failure takes about ${formatSeconds(afterMs)} instead of ${formatSeconds(beforeMs)}`,
     detail: `Corosync's token is at least ${shortestTokenMs} ms. With a shorter token, a node that pauses briefly is considered failed.`,
     at: line?.directive.span,
     help: 'if that is too slow, lower the token in migrate.sh and watch for false alarms',

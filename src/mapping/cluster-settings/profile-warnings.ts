@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { secondsInWords } from '../../plan/failover-time.ts';
+import { formatSeconds } from '../../plan/failover-time.ts';
 import type { Downtime } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { trackingOf } from '../model/tracking.ts';
@@ -42,8 +42,8 @@ function warnOfManyAddresses(group: MovingGroup, tokenMs: number, before: Downti
   if (addresses.length < 2 || moveMs <= before.plannedMoveMs + toleratedMs) return [];
   return [
     report(profileFindings.manyAddresses, {
-      summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${secondsInWords(moveMs)} at each planned move`,
-      detail: `Keepalived took ${secondsInWords(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${secondsInWords(estimateNodeFailureMs(tokenMs, [group]))} instead of ${secondsInWords(before.nodeFailureMs)}.`,
+      summary: `the last of the ${addresses.length} VIPs of ${id} is down for about ${formatSeconds(moveMs)} at each planned move`,
+      detail: `Keepalived took ${formatSeconds(before.plannedMoveMs)}. Pacemaker stops and starts one IPaddr2 resource after the other. After a node failure, the last VIP is down for up to ${formatSeconds(estimateNodeFailureMs(tokenMs, [group]))} instead of ${formatSeconds(before.nodeFailureMs)}.`,
       at: addresses[0]?.address.first.from.directive.span,
       help: 'use --agents fast, which moves all VIPs at once; or list the most important VIPs first',
     }),
@@ -58,7 +58,7 @@ function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
   if (!first || options.pcs === '0.12') return [];
   return [
     report(profileFindings.slowIpv6, {
-      summary: `with resource-agents older than 4.12, each IPv6 VIP adds up to ${secondsInWords(ipv6StartMs)} to every move`,
+      summary: `with resource-agents older than 4.12, each IPv6 VIP adds up to ${formatSeconds(ipv6StartMs)} to every move`,
       detail:
         'An older IPaddr2 waits for duplicate address detection, which Keepalived skipped. From 4.12 on (Debian 12 and later) an IPv6 VIP moves as fast as an IPv4 VIP. migrate.sh tells you if a node has an older version.',
       at: first.from.directive.span,

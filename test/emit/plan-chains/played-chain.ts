@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { configurationXml } from '../../../src/emit/cib.ts';
+import { renderConfigurationXml } from '../../../src/emit/cib.ts';
 import { emitScripts } from '../../../src/emit/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { contentOfCib } from '../targets/cib-content.ts';
@@ -103,7 +103,7 @@ class FileCluster {
   /** What pcs is known to make of the plan's commands. */
   private writeConfiguration(plan: Plan): void {
     // Pacemaker's ids of nodes in a simulation are their names.
-    const configuration = configurationXml(plan).join('\n');
+    const configuration = renderConfigurationXml(plan).join('\n');
     this.write(
       'plan/configuration.xml',
       configuration.replaceAll(/<node id="\d+" uname=("[^"]*")/g, '<node id=$1 uname=$1'),

@@ -18,7 +18,7 @@ export function countOutcomes({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateK
 }
 
 /** Summarises the outcomes in one line, such as `41 directives: 30 exact, 2 approximate, 9 not-needed`. */
-export function fatesInWords(plan: Pick<Plan, 'fates'>): string {
+export function summariseOutcomes(plan: Pick<Plan, 'fates'>): string {
   const total = plan.fates.length;
   const parts = [...countOutcomes(plan)].map(([kind, count]) => `${count} ${kind}`);
   return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
@@ -31,14 +31,14 @@ const listedDirectives = 6;
  * Selects the directives that have the given outcome, and groups them by reason and workaround. Each directive path is
  * listed once, in the order of the plan.
  */
-export function groupFates(fates: readonly Fate[], kind: FateKind) {
+export function groupOutcomesByReason(fates: readonly Fate[], kind: FateKind) {
   const own = fates.filter(({ fate }) => fate === kind);
   const groups = groupedBy(own, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
     const [{ reason, wayOut = '' }] = members;
     const directives = [...groupedBy(members, ({ path }) => path)].map(([path, places]) => ({
       path,
-      places: filesInWords(places),
+      places: formatSourceFiles(places),
     }));
     return {
       reason,
@@ -63,7 +63,10 @@ export function isMissingInclude({ rule, fate, path }: Fate): boolean {
  * Returns the directives with the outcome "manual" that no manual step covers, so that the report does not list a
  * directive twice.
  */
-export function manualFatesWithoutStep({ fates, manualSteps }: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
+export function findManualOutcomesWithoutStep({
+  fates,
+  manualSteps,
+}: Pick<Plan, 'fates' | 'manualSteps'>): Fate[] {
   const told = new Set(manualSteps.flatMap(({ from }) => from.map(lineOf)));
   return fates.filter((fate) => fate.fate === 'manual' && !told.has(lineOf(fate)));
 }
@@ -88,7 +91,7 @@ export function reportApproximations(plan: Plan) {
   );
   return [...groupedBy(found, ([, { why }]) => why)].map(([why, all]) => ({
     why,
-    elements: all.map(([name, { from }]) => ({ name, places: filesInWords(from) })),
+    elements: all.map(([name, { from }]) => ({ name, places: formatSourceFiles(from) })),
   }));
 }
 
@@ -115,6 +118,6 @@ function describeConstraint(constraint: Constraint): string {
  * Formats the file names of source locations, such as `lb1.conf, lb2.conf`. Line numbers are omitted, so that adding a
  * comment to keepalived.conf does not change the report.
  */
-export function filesInWords(places: readonly Place[]): string {
+export function formatSourceFiles(places: readonly Place[]): string {
   return [...new Set(places.map(({ file }) => file))].join(', ');
 }
