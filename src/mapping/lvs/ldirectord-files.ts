@@ -197,13 +197,13 @@ function serverCheck(server: VirtualServer, losses: Losses) {
     });
     if (pairs.length < realServers.length) continue;
     const kept = pairs.map(({ check }) => check);
-    dropOthers(server, kept, `it makes one check of each server, here ${kind}`, losses);
+    dropOthers(server, kept, `it runs only one check per server, here ${kind}`, losses);
     const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
     const { requests, settings } = pageCheck(pages, server, losses);
     const name = oneForAll(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
-      ({ directive }) => losses.lines(directive, { name: 'ldirectord asks all servers for the first name' }),
+      ({ directive }) => losses.lines(directive, { name: 'ldirectord queries all servers for the DNS name of the first check' }),
     );
     return {
       settings: {
@@ -247,7 +247,7 @@ function dropOthers(
 ): void {
   for (const checker of realServers.flatMap(({ checkers }) => checkers))
     if (!kept.includes(checker))
-      losses.drop(checker.directive, `ldirectord does not make this check: ${why}`);
+      losses.drop(checker.directive, `ldirectord does not run this check: ${why}`);
 }
 
 /** Where the servers share no check that ldirectord knows. */
@@ -410,7 +410,7 @@ function problemOf(server: VirtualServer): string | undefined {
   if ([...realServers, sorryServer].some((real) => real && real.address.family !== family))
     return 'ldirectord requires servers of the same address family as the service';
   if (servicesOf(server).length > mostServices)
-    return `the group has more than ${mostServices} services, and ldirectord lists each with all its servers`;
+    return `the group has more than ${mostServices} services, and ldirectord.cf would have to list each service with all its servers`;
   return undefined;
 }
 
@@ -457,7 +457,7 @@ const lostKeywords = {
   warmup: 'ldirectord checks at once when it starts',
   notify_up: 'ldirectord runs no command when a server comes back',
   notify_down: 'ldirectord runs no command when a server fails',
-  delay_before_retry: 'ldirectord tries again after its interval between checks, as often as retry says',
+  delay_before_retry: 'ldirectord retries at its normal check interval, as many times as retry specifies',
   connect_ip: 'ldirectord checks the address of the real server itself',
   bindto: 'ldirectord checks from the address that the kernel chooses',
   bind_port: 'ldirectord checks from the port that the kernel chooses',
@@ -476,7 +476,7 @@ function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Loss
   const hasPages = realServers.some(({ checkers }) => checkers.some(asksPages));
   const ofMark =
     servicesOf(server).some(isMark) &&
-    'ldirectord does not pass the firewall mark to a command, so that it runs for addresses only';
+    'ldirectord does not pass the firewall mark to a command, so the command runs only for services with an address';
   const lost = {
     ...lostKeywords,
     quorum: quorum > 1 && 'ldirectord uses the fallback server only when no server is left',
@@ -486,7 +486,7 @@ function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Loss
       sorryServer?.inhibitOnFailure && 'ldirectord adds and removes the fallback server as needed',
     inhibit_on_failure:
       new Set(realServers.map((real) => real.inhibitOnFailure)).size > 1 &&
-      'ldirectord has one such setting for all servers of a service',
+      'ldirectord has a single inhibit_on_failure setting for all servers of a service',
     virtualhost: hasPages && !kept.some(asksPages) && 'ldirectord requests no page from these servers',
   };
   const servers = [directive, ...realServers.map((real) => real.directive)];

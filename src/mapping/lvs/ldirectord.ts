@@ -23,7 +23,7 @@ const name = 'ldirectord';
 export const ldirectord: Rule = {
   name,
   sentence:
-    'with --lvs ldirectord a virtual_server becomes a section of ldirectord.cf, and ldirectord a clone',
+    'with --lvs ldirectord, a virtual_server becomes a section of ldirectord.cf, and ldirectord runs as a clone',
   apply({ cluster, options, groups, ids }) {
     const serving = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     if (options.lvs !== 'ldirectord' || serving.length === 0) return {};
@@ -48,7 +48,7 @@ export const ldirectord: Rule = {
     const clone = createClone(agent);
     const nodes = serving.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
-      createOrigin(name, 'exact', `no file of ${node} has a virtual_server`, []),
+      createOrigin(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
     // A node that returns gets the addresses after ldirectord has started; where that fails, it gets them all the same.
     const orders = groups.flatMap((group) => {
@@ -95,14 +95,14 @@ function onNode(configuration: NodeConfiguration): Contribution {
           summary: `ldirectord cannot serve this virtual_server: ${what}`,
           detail: 'No program would balance it after the migration.',
           at: directive.directive.span,
-          help: 'leave it to Keepalived: translate without --lvs ldirectord',
+          help: 'translate without --lvs ldirectord, so that Keepalived keeps balancing it',
         }),
       ),
       ...(sslClient && usesTls
         ? [
             report(pacemakerFindings.lostOnLdirectord, {
               summary: 'ldirectord sends no client certificate in a check',
-              detail: 'A server that requires one fails the check, and is removed from the service.',
+              detail: 'A server that requires a client certificate fails the check, and is removed from the service.',
               at: sslClient.directive.directive.span,
               help: 'check such servers with a command (MISC_CHECK), or translate without --lvs ldirectord',
             }),
@@ -111,9 +111,9 @@ function onNode(configuration: NodeConfiguration): Contribution {
       ...losses.map(({ directive, what }) =>
         report(pacemakerFindings.lostOnLdirectord, {
           summary: what,
-          detail: 'The line has no counterpart in ldirectord.cf.',
+          detail: 'This line has no equivalent in ldirectord.cf.',
           at: directive.directive.span,
-          help: 'without --lvs ldirectord Keepalived continues to check, and nothing changes',
+          help: 'without --lvs ldirectord, Keepalived keeps running the health checks and nothing changes',
         }),
       ),
     ],
@@ -121,7 +121,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
 }
 
 const backToKeepalived =
-  'If that matters for the service, translate without `--lvs ldirectord`: Keepalived continues as before.';
+  'If that matters for the service, translate without `--lvs ldirectord`. Keepalived then keeps running the health checks.';
 
 function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleOutcome[] {
   // The lines of a dropped block have its reason, unless they have one of their own.
@@ -154,19 +154,19 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
 function wayOutOf({ keywords }: BoundDirective): string {
   const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
   return isOfPage && keywords.includes('url')
-    ? 'If that matters, check all servers of the service with a command in MISC_CHECK, such as `curl --fail`, instead of this check; or translate without `--lvs ldirectord`, and Keepalived continues as before.'
+    ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK that runs a command such as `curl --fail`. Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
     : backToKeepalived;
 }
 
 /** The files with which SSL_GET checks identify themselves. */
 function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkBound(childrenNamed({ children: directives }, 'SSL'))];
-  if (!usesTls) return assignOutcome(lines, 'not-needed', 'It is for SSL_GET checks, and there is none.');
+  if (!usesTls) return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
   return assignOutcome(
     lines,
     'manual',
-    'ldirectord sends no client certificate in a check, and does not verify that of the server. A server that requires one fails the check, and is removed from the service.',
-    'Let such servers answer the checks without a certificate, check them with a command (MISC_CHECK with `curl --cert` instead of SSL_GET, for all servers of the service), or leave them to Keepalived: translate without --lvs ldirectord.',
+    'ldirectord sends no client certificate in a check, and does not verify the certificate of the server. A server that requires a client certificate fails the check, and is removed from the service.',
+    'Let such servers answer the checks without a client certificate. Or replace SSL_GET on all servers of the service with a MISC_CHECK that runs `curl --cert`. Or translate without --lvs ldirectord, so that Keepalived keeps checking them.',
   );
 }
 
@@ -175,13 +175,13 @@ function settingOutcome(line: BoundDirective): RuleOutcome[] {
     return assignOutcome(
       [line],
       'approximate',
-      'It is a setting of the checkers of Keepalived. ldirectord has no such setting, and uses its own default.',
+      "This is a setting of Keepalived's health checker. ldirectord has no such setting, and uses its own default.",
       backToKeepalived,
     );
   return assignOutcome(
     [line],
     'manual',
-    'Keepalived set the timeouts of connections in the kernel when it started; ldirectord does not.',
-    'Set them at each boot of every node, from a systemd unit: `ipvsadm --set 900 120 300` with the seconds for tcp, tcpfin and udp; 0 leaves one as it is.',
+    'Keepalived set the connection timeouts of IPVS when it started. ldirectord does not set them.',
+    'Set the timeouts on every node at boot, from a systemd unit that runs `ipvsadm --set 900 120 300`. The numbers are the seconds for tcp, tcpfin and udp, and 0 leaves a timeout unchanged.',
   );
 }

@@ -32,7 +32,7 @@ const name = 'virtual-server';
 export const virtualServer: Rule = {
   name,
   sentence:
-    'a virtual_server stays with Keepalived, which continues as a health checker without VRRP on the same nodes',
+    'a virtual_server stays with Keepalived, which keeps running on the same nodes as a health checker without VRRP',
   apply({ cluster, options }) {
     const { configurations } = cluster;
     const serving = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
@@ -43,7 +43,7 @@ export const virtualServer: Rule = {
     const ofIdle = assignOutcome(
       idle,
       'not-needed',
-      'It is for the checks of a virtual_server, and there is none.',
+      'This setting is only for the health checks of a virtual_server, and there is no virtual_server.',
     );
     if (options.lvs === 'ldirectord' || serving.length === 0) return { outcomes: ofIdle };
     return [
@@ -80,12 +80,12 @@ function onNode(configuration: NodeConfiguration): Contribution {
         path: checkerFilePath,
         mode: '0600',
         content: `# Configuration of Keepalived on ${node} as a health checker, without VRRP. Written by kp2pcm.\n\n${file.text}`,
-        why: `the virtual servers of ${node} as they were, with what their checks use; ${checkerUnit} reads it from the cutover on`,
+        why: `the unchanged virtual servers of ${node} and the settings of their health checks; ${checkerUnit} reads this file after the cutover`,
       },
     ],
     balancers: [{ node, keeper: 'keepalived', origin: createOrigin(name, 'equivalent', why, servers) }],
     manualSteps: password.map((line) => ({
-      title: `Write the password for the checker of ${node}`,
+      title: `Add the password for the health checker of ${node}`,
       instruction: `${reason} ${wayOut}`,
       when: 'before',
       from: placesOf([line]),
@@ -97,14 +97,14 @@ function onNode(configuration: NodeConfiguration): Contribution {
           line,
           "the password is not in the file for Keepalived's checkers",
           `That file includes ${checkerSecretFile} instead.`,
-          'write the line into that file on every node before the cutover, readable only by root',
+          'before the cutover, write this line into that file on every node, and make the file readable only by root',
         ),
       ),
       ...file.unwritable.map((line) =>
         leftOut(
           line,
           "this line is not in the file for Keepalived's checkers: it cannot be written there",
-          `${checkerFilePath} has all other lines that the checkers read.`,
+          `${checkerFilePath} has all other lines that the health checker reads.`,
           'add the intended setting on every node after the `prepare` step, before the cutover',
         ),
       ),
@@ -136,18 +136,18 @@ function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile):
     ...assignOutcome(
       written.filter(isBlock),
       'equivalent',
-      `The line is in ${checkerFilePath}, with which Keepalived continues to check and balance. ha_suspend still works: the kernel notifies the checker when the address is added or removed.`,
+      `This line is copied to ${checkerFilePath}, and Keepalived keeps checking and balancing the service. ha_suspend still works, because the kernel notifies the health checker when the VIP is added or removed.`,
     ),
     ...assignOutcome(
       written.filter((bound) => !isBlock(bound)),
       'exact',
-      `The line is in ${checkerFilePath}, unchanged: Keepalived continues to check.`,
+      `This line is copied unchanged to ${checkerFilePath}, and Keepalived keeps running the health checks.`,
     ),
     ...attachOutcome([file.password], defaultOutcomeOf(['SSL', 'password'])),
     ...assignOutcome(
       file.unwritable,
       'manual',
-      'This cannot be written in a configuration file, so it is missing in that of the checkers.',
+      'This line cannot be written to a configuration file, so it is missing from the configuration of the health checker.',
       `Add the intended setting to ${checkerFilePath} on the node, after the \`prepare\` step and before the cutover.`,
     ),
   ];
@@ -169,7 +169,7 @@ const unitFile = {
   path: checkerUnitPath,
   mode: '0644',
   content: checkerUnitText,
-  why: 'Keepalived without VRRP as a separate unit, which the cutover step starts; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not reach it',
+  why: 'runs Keepalived without VRRP as a separate unit, which the cutover step starts; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not apply to it',
 } as const;
 
 /** A node whose file was not given may balance too: the file for its checkers cannot be written. */
@@ -180,7 +180,7 @@ function unknownCheckers(
   const unknown = nodes.filter(({ file }) => file === undefined).map(({ name: node }) => node);
   if (unknown.length === 0) return {};
   const names = unknown.join(', ');
-  const detail = 'No checker continues there: after the cutover that node balances nothing.';
+  const detail = 'After the cutover, no health checker runs on such a node, so it balances nothing.';
   const servers = first?.virtualServers[0]?.directive;
   return {
     diagnostics: [
@@ -188,13 +188,13 @@ function unknownCheckers(
         summary: `the virtual servers of ${names} are not known`,
         detail,
         at: servers?.directive.span,
-        help: 'give the files of all nodes',
+        help: 'give the configuration files of all nodes',
       }),
     ],
     manualSteps: [
       {
         title: `Give kp2pcm the virtual servers of ${names}`,
-        instruction: `${detail} While it has the addresses, their services do not answer. Give the files of all nodes, and translate again. Nothing needs doing if it has no virtual_server.`,
+        instruction: `${detail} While that node holds the VIPs, their services do not answer. Give kp2pcm the configuration files of all nodes, and translate again. No action is needed if the node has no virtual_server.`,
         when: 'before',
         from: placesOf([servers]),
       },
@@ -205,7 +205,7 @@ function unknownCheckers(
 export const syncDaemon: Rule = {
   name: 'sync-daemon',
   sentence:
-    'lvs_sync_daemon continues with the checkers of Keepalived, without its instance; without these it is a manual step, and without virtual servers not needed',
+    "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; without that checker it becomes a manual step, and without virtual servers it is not needed",
   apply({ cluster: { configurations }, options }) {
     const found = configurations.flatMap((configuration) => daemonOf(configuration) ?? []);
     if (configurations.every(({ virtualServers }) => virtualServers.length === 0))
@@ -243,13 +243,13 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
   // The rule for virtual servers handles a line that cannot be written.
   if (file?.unwritable.includes(directive)) return {};
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
-    outcomes: assignOutcome([directive], fate, `The line is in ${checkerFilePath} ${how}`),
+    outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),
   });
-  if (file?.kept.has(directive)) return outcomes('exact', 'unchanged: the checker runs both threads.');
+  if (file?.kept.has(directive)) return outcomes('exact', 'unchanged. The health checker runs both the sending and the receiving thread.');
   if (file?.rewritten === directive)
     return outcomes(
       'equivalent',
-      'without the instance: every node sends and receives the state of connections at the same time, so that each can take over.',
+      'without the instance name. Every node then both sends and receives the connection state, so that any node can take over.',
     );
   return requireManualStep(
     `Synchronise IPVS connections of ${configuration.node}`,
@@ -273,19 +273,19 @@ function nothingBalanced(found: readonly Found[]): Contribution {
       ),
     )
     .join(' ');
-  const instead = `Only if another program configures IPVS: ${otherwise}`;
+  const instead = `If another program configures IPVS, ${otherwise}`;
   return {
     outcomes: assignOutcome(
       found.flatMap((onNode) => [onNode.daemon.directive, ...onNode.others]),
       'not-needed',
-      `There is no IPVS service to synchronise: no file has a virtual_server. ${instead}`,
+      `No configuration has a virtual_server, so there is no IPVS service to synchronise. ${instead}`,
     ),
     diagnostics: [
       report(pacemakerFindings.nothingBalanced, {
         summary: `${directive.words[0].value}: nothing is balanced here`,
-        detail: `No file has a virtual_server. ${instead}`,
+        detail: `No configuration has a virtual_server. ${instead}`,
         at: directive.span,
-        help: 'delete the line, on every node that has it',
+        help: 'delete the line on every node that has it',
         notes: others.map(({ configuration, daemon }) => ({
           text: `${configuration.node} has it here`,
           at: daemon.directive.directive.span,
@@ -314,5 +314,5 @@ function commandsFor({ instances }: NodeConfiguration, daemon: SyncDaemon): stri
 }
 
 function wayOutOn(nodes: readonly string[], commands: string): string {
-  return `run sender and receiver on ${nodes.join(' and ')} at the same time, which the kernel allows, from a systemd unit after network-online.target: ${commands}.`;
+  return `run both the sender and the receiver on ${nodes.join(' and ')}, from a systemd unit that starts after network-online.target: ${commands}.`;
 }

@@ -24,7 +24,7 @@ export function notAtBoot(unit: string, nodes: string): string {
   return version === undefined
     ? `run \`systemctl disable ${unit}\` on ${nodes}, without --now`
     : // A generator enables it again at each boot.
-      `write \`manual\` instead of \`auto\` into \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}`;
+      `replace \`auto\` with \`manual\` in \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}`;
 }
 
 /**
@@ -46,9 +46,9 @@ export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[]
     if (instance === undefined) return [];
     return report(pacemakerFindings.unitWithoutProcess, {
       summary: `on Debian and Ubuntu the unit ${unit} never fails`,
-      detail: `Its unit runs /bin/true; the service is an instance like ${instance}. Pacemaker would not notice that it has ended.`,
+      detail: `This unit only runs /bin/true. The real service is an instance such as ${instance}, and Pacemaker would not notice if it stopped.`,
       at: spanOfPlace(resource.origin.from[0]),
-      help: `use the running instance (systemctl list-units '${unit}@*') in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
+      help: `find the running instance with systemctl list-units '${unit}@*'. Use it in the check, as in systemctl is-active ${instance}, or as the agent in kp2pcm.yaml`,
     });
   });
 }

@@ -196,7 +196,7 @@ function takeOver(
 
 function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
-  const why = `runs ${unit} wherever ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} asked whether it runs`;
+  const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
   // 60 less where it does not run is equivalent to 60 more where it does.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
@@ -330,7 +330,7 @@ function findNotified(
     const home = groups.find((candidate) => candidate.id === group);
     const at = scripts[0]?.from.directive.span;
     if (!home || !at || waitingFor(unit, group)) return [];
-    const why = `runs ${unit} where the addresses of ${group} are, as its notify scripts did`;
+    const why = `runs ${unit} on the node that holds the VIPs of ${group}, as its notify scripts did`;
     const lines = scripts.map(({ from }) => from);
     const origin = createOrigin('notified-service', 'equivalent', why, lines);
     return {

@@ -119,7 +119,7 @@ function whyDropped({ kind, weight }: ObjectEntry, { priority }: VrrpInstance, s
   if (priority.value === ownerPriority)
     return { reason: 'With priority 255 (address owner), weights have no effect.', isSyncWeight: false };
   if (kind !== 'script' || !sync || sync.countsMemberWeights.value) return undefined;
-  const reason = `In sync group ${sync.name} the weights of members have no effect: Keepalived drops the entry.`;
+  const reason = `In sync group ${sync.name}, the weights of the members have no effect, so Keepalived ignores this entry.`;
   return { reason, isSyncWeight: true };
 }
 
@@ -156,7 +156,7 @@ function watchedLinks(group: FailoverGroup): TrackEffect[] {
 }
 
 export const partialExample =
-  'Example: it fails on the active node only; Keepalived keeps the addresses, since the priorities of the other members have not changed, and Pacemaker moves them.';
+  'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
 
 /** @param others what applies to all members */
 function partialEntries(

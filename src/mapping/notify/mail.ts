@@ -137,16 +137,16 @@ function mailAcrossNodes(
  */
 function problemOf(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
-  if (address.includes("'")) return 'pcs fails at an apostrophe';
+  if (address.includes("'")) return 'pcs cannot handle an apostrophe';
   if (!isCarried(address)) return 'Pacemaker’s tools would change it';
-  return 'it is not one plain address, as a mail server expects';
+  return 'it is not a single plain address, which a mail server expects';
 }
 
 const alertFile: PlanFile = {
   path: mailAlertPath,
   mode: '0755',
   content: agentText.mail,
-  why: 'alert that sends mail at changes of state',
+  why: 'alert agent that sends mail when the state of a node changes',
 };
 
 const name = 'mail';
@@ -243,19 +243,19 @@ function asking({ instances, syncGroups }: NodeConfiguration) {
 }
 
 const forwarding =
-  'Write only the address in notification_email, without a name and one on each line, or use an address of plain ASCII letters that forwards to it; then translate again.';
+  'In notification_email, write one address per line and leave out the name. Or use an address of plain ASCII letters that forwards to this one. Then translate again.';
 
 const noGroup = {
   fate: 'manual',
   reason:
-    'It has no address of its own by which the alert could recognise its moves, so no mail is sent about it.',
-  wayOut: 'Nothing needs doing unless you need these mails: then let your monitoring report its moves.',
+    'The alert recognises a failover by the VIPs. This instance or sync group has no VIP of its own, so no mail is sent about it.',
+  wayOut: 'No action is needed unless you want these mails. In that case, let your monitoring report the failovers.',
 } as const;
 const noRecipient = {
   fate: 'manual',
-  reason: 'This node sends no mail: none of its recipients is a plain address that the alert can use.',
+  reason: 'This node sends no mail, because none of its recipients is a plain address that the alert can use.',
   wayOut:
-    'Write only the addresses in notification_email, or use an address of plain ASCII letters that forwards to them, and translate again.',
+    'Write only plain addresses in notification_email, or use an address of plain ASCII letters that forwards to the recipients. Then translate again.',
 } as const;
 
 /** `followed`: the instances and sync groups that a group of Pacemaker moves with. */
@@ -279,7 +279,7 @@ function assignSentMailOutcomes(
   const atMoves = {
     fate: 'approximate',
     reason:
-      'Pacemaker’s alert “mail” sends the mail from the node where the group starts (MASTER) or stops (BACKUP, FAULT, Stopping), one for each recipient. It sends none about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
+      'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node starts, or about FAULT on a node where the group is not active.',
     wayOut: defaultWorkaroundOf(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
@@ -295,7 +295,7 @@ function assignSentMailOutcomes(
 }
 
 const noneSent = (line: BoundDirective) =>
-  assignOutcome([line], 'not-needed', 'No mail was sent, and none is.');
+  assignOutcome([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
 
 function settingOutcome(
   line: BoundDirective,
@@ -309,33 +309,33 @@ function settingOutcome(
     const isAlone = line.children.length === 0;
     const why = [...new Set(unwritten.map(({ problem }) => problem))].join(', ');
     const reason = isAlone
-      ? `The alert “mail” does not write to ${named}: ${why}.`
-      : `The alert “mail” writes to the others, not to ${named}.`;
+      ? `The alert “mail” sends no mail to ${named}: ${why}.`
+      : `The alert “mail” sends mail to the other recipients, but not to ${named}.`;
     return { fate: isAlone ? 'manual' : 'approximate', reason, wayOut: forwarding };
   }
   if (lost.includes(line))
     return {
       fate: 'approximate',
       reason:
-        'The nodes differ here, and the alert “mail” cannot identify this one, since its name is assumed. It uses the setting of another node, or the name of the node as router_id.',
-      wayOut: 'Give the name of the node with its file, `lb1=lb1.conf`, and translate again.',
+        'This setting differs between the nodes, and the alert “mail” cannot identify this node because its name is assumed. The alert uses the setting of another node, or the node name as router_id.',
+      wayOut: 'Give the node name together with its file, as in `lb1=lb1.conf`, and translate again.',
     };
-  return { fate: 'equivalent', reason: 'The alert “mail” uses it, on each node its own: see smtp_alert.' };
+  return { fate: 'equivalent', reason: 'The alert “mail” uses this setting, and each node keeps its own value. See smtp_alert.' };
 }
 
 /** The mail settings of a node whose instances send none. */
 function unusedSettings(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks
-    ? ' If Keepalived stays as the checker of real servers, it still uses these settings for mail about them.'
+    ? ' If Keepalived stays as the health checker of the real servers, it still uses these settings for mail about them.'
     : '';
   const asked = alertLines(configuration);
   const reason =
     asking(configuration).length > 0
-      ? 'Keepalived sent no mail about its addresses: notification_email has no recipient.'
+      ? 'Keepalived sent no mail about the VIPs, because notification_email has no recipient.'
       : asked.some(isOn)
-        ? 'Every instance has smtp_alert off, so Keepalived sent no mail about its addresses.'
-        : 'No instance asks for mail with smtp_alert, so Keepalived sent none about its addresses.';
+        ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
+        : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
     ...assignOutcome(mailLines(configuration), 'not-needed', `${reason}${rest}`),
     ...asked.flatMap((line) => (isOn(line) ? assignOutcome([line], 'not-needed', reason) : noneSent(line))),
@@ -353,9 +353,9 @@ function withoutGroup(configuration: NodeConfiguration, followed: ReadonlySet<Bo
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {
         summary: `no mail is sent about '${owner}'`,
-        detail: 'It has no address of its own, by which the alert could recognise its moves.',
+        detail: 'The alert recognises a failover by the VIPs, and this instance or sync group has no VIP of its own.',
         at: directive.directive.span,
-        help: 'let your monitoring report its moves',
+        help: 'let your monitoring report its failovers',
       }),
     );
 }
@@ -363,17 +363,17 @@ function withoutGroup(configuration: NodeConfiguration, followed: ReadonlySet<Bo
 function differsUnnamed({ directive }: BoundDirective): Diagnostic {
   return report(pacemakerFindings.mailDiffersUnnamed, {
     summary: `'${directive.words[0].value}' of this node is not kept`,
-    detail: 'The alert cannot identify this node, since its name is assumed.',
+    detail: 'The alert cannot identify this node, because its name is assumed.',
     at: directive.span,
-    help: 'give the name of the node with its file: NAME=FILE',
+    help: 'give the node name together with its file: NAME=FILE',
   });
 }
 
 function cannotBeKept({ address, from, problem }: MailRecipient): Diagnostic {
   return report(pacemakerFindings.recipientCannotBeKept, {
     summary: `'${address}' gets no mail`,
-    detail: `The alert cannot use it: ${problem}.`,
+    detail: `The alert cannot use this recipient: ${problem}.`,
     at: from.directive.span,
-    help: 'write only the address, one on each line, or use an address of plain ASCII letters that forwards to it',
+    help: 'write one plain address per line, or use an address of plain ASCII letters that forwards to this one',
   });
 }

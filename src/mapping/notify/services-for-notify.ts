@@ -20,7 +20,7 @@ export function watchServices(
   return {
     ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...stateAndScore(check)]),
     orders: services.map(([id, [{ definitions }]]) => {
-      const why = `${notifier} starts after ${id}, so that a node that starts does not report FAULT`;
+      const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
       const origin = createOrigin('notify', 'equivalent', why, definitions);
       return createOptionalStartOrder(`${id}-clone`, `${notifier}-clone`, origin);
     }),

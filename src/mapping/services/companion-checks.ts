@@ -53,7 +53,7 @@ export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[
         .find(({ address }) => address?.family !== parsed?.family);
       const refusal =
         other !== undefined
-          ? `${value} is an address of ${other} already`
+          ? `${value} is already an address of ${other}`
           : index >= mostLinks
             ? `${name.value} has more than ${mostLinks} addresses`
             : index < links && parsed && across?.address
@@ -94,7 +94,7 @@ function usedTwice(services: readonly Service[], groups: readonly MovingGroup[])
       const first = known.get(key);
       if (!first || (onlyApart && moveTogether(first, service, groups))) return [];
       return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
-        summary: `${first.name.value} ${words} already`,
+        summary: `${first.name.value} already ${words}`,
         detail,
         at: placeOf(service),
         notes: [{ text: 'the first service is here', at: placeOf(first) }],
@@ -115,7 +115,7 @@ function placeOf({ name, what }: Service) {
   return what.kind === 'agent' ? what.agent.at : name.at;
 }
 
-const oneClone = 'merge them into one service: clone: true, and needed-by with every instance';
+const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
 function usesOf({ agent, attributes }: Primitive): Use[] {
   const unit = systemdUnit(agent);
@@ -135,18 +135,18 @@ function serverOf(program: string, { configfile = '' }: Primitive['attributes'])
     return {
       words: 'runs the NFS server',
       detail:
-        'A node has only one. If both services run on one node, the first to stop ends the NFS server for the clients of the other.',
-      help: 'list the exports of addresses that move together in one `nfs`. For NFS on several nodes at once, run the server on every node, as in docs/companion.md, and give each instance its own file system and exports',
+        'A node can run only one NFS server. If both services run on one node, stopping either of them also stops the server for the clients of the other.',
+      help: 'list all exports of VIPs that move together in one `nfs`. To serve NFS from several nodes at once, run the server on every node, as in docs/companion.md, and give each instance its own file system and exports',
     };
   const isNginx = /^(?:ocf:heartbeat:|unit )nginx$/.test(program);
   if (!isNginx && !/^(?:ocf:heartbeat:apache|unit (?:httpd|apache2))$/.test(program)) return [];
   const usual = isNginx ? configfile || '/etc/nginx/nginx.conf' : configfile.replace(usualApache, '');
-  const server = `${isNginx ? 'nginx' : 'Apache'} with ${usual || 'its usual configuration'}`;
+  const server = `${isNginx ? 'nginx' : 'Apache'} with ${usual || 'its default configuration'}`;
   return {
     words: `runs ${server}`,
     detail:
       'If both services run on one node, each treats the other’s processes as its own, and stops them when it stops.',
-    help: `${oneClone}; or give each its own configuration, with its own pid file and addresses`,
+    help: `${oneClone}. Or give each service its own configuration, with its own PID file and addresses`,
   };
 }
 
@@ -161,15 +161,15 @@ function mountUses({
   const disk: Use = {
     words: `mounts ${device}`,
     detail:
-      'The services follow different instances, whose addresses may be on different nodes. A file system that two nodes mount at once is destroyed.',
-    help: 'give each instance its own disk; or put the instances into one vrrp_sync_group, so that they move together, and mount the disk once',
+      'The services follow different instances, whose VIPs may be on different nodes. A file system is destroyed if two nodes mount it at once.',
+    help: 'give each instance its own disk. Or put the instances into one vrrp_sync_group, so that they move together, and mount the disk once',
     onlyApart: true,
   };
   const mounted: Use = {
-    words: `mounts something at ${directory.replace(/(?<=.)\/+$/, '')}`,
+    words: `mounts a file system at ${directory.replace(/(?<=.)\/+$/, '')}`,
     detail:
-      'If both services run on one node, the second is considered mounted, and the first to stop unmounts it.',
-    help: 'give each its own directory',
+      'If both services run on one node, the second counts as already mounted, and stopping either of them unmounts the directory.',
+    help: 'give each service its own directory',
   };
   return isDisk ? [disk, mounted] : [mounted];
 }
@@ -180,8 +180,8 @@ function dataUse(agent: string, attributes: Primitive['attributes']): Use | [] {
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),
     words: `runs ${agent} with the same parameters`,
-    detail: 'Both would open the same data, possibly on two nodes at once, which destroys it.',
-    help: 'keep one of them, or set different data in their parameters',
+    detail: 'Both services would open the same data, possibly on two nodes at once, which would destroy it.',
+    help: 'keep only one of the services, or point their parameters at different data',
   };
 }
 
@@ -238,16 +238,16 @@ function refusedAgent({ what, parameters }: Service): Diagnostic | [] {
   const [first] = parameters;
   if (systemdUnit(agent) !== undefined && first)
     return report(companionFindings.unitHasParameters, {
-      summary: `${agent} takes no parameters, so ${first.name} is not possible`,
+      summary: `${agent} takes no parameters, so ${first.name} cannot be set`,
       at: first.at,
-      help: 'write it into the unit or a drop-in for it on every node, or use an ocf agent that has such a parameter',
+      help: 'put the setting into the unit or a drop-in on every node, or use an OCF agent that has such a parameter',
     });
   if (!promoted.test(agent) && !parameters.some((parameter) => replicates(agent, parameter))) return [];
   const name = agent.replace(/^.*:/, '');
   return report(companionFindings.needsPromotion, {
     summary: `${agent} must be promoted, which kp2pcm does not do`,
-    detail: 'As a member of a group or a plain clone it would start and never be promoted.',
+    detail: 'As a member of a resource group or as a plain clone, it would start but never be promoted.',
     at,
-    help: `make it in the cluster before the migration (pcs resource create ${name} ${agent} … promotable), and let the instance follow it: \`follows: ${name}-clone\` under \`instances\`; services that follow the instance then start after the promotion`,
+    help: `create the resource in the cluster before the migration (pcs resource create ${name} ${agent} … promotable). Let the instance follow it with \`follows: ${name}-clone\` under \`instances\`. Services that follow the instance then start after the promotion`,
   });
 }

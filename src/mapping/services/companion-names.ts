@@ -51,7 +51,7 @@ function unknown(what: string, known: readonly string[]) {
   return ({ value, at }: Located<string>) => {
     if (known.includes(value)) return [];
     const near = similarWord(value, known);
-    const list = known.length === 0 ? undefined : `there is ${[...new Set(known)].join(', ')}`;
+    const list = known.length === 0 ? undefined : `known names: ${[...new Set(known)].join(', ')}`;
     return report(companionFindings.unknownName, {
       summary: `there is no ${what} '${value}'`,
       at,
@@ -67,10 +67,10 @@ function neededTwice(neededBy: readonly NeededBy[], groups: readonly MovingGroup
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
       if (!other) return [];
       return report(companionFindings.neededTwice, {
-        summary: `${instance.value} needs it with score ${score}, and ${other.instance.value}, which moves with it, with ${other.score}`,
+        summary: `${instance.value} needs this service with score ${score}, but ${other.instance.value}, which moves with it, needs it with score ${other.score}`,
         at: instance.at,
         notes: [{ text: `${other.instance.value} is here`, at: other.instance.at }],
-        help: 'name one of them',
+        help: 'list only one of the two instances',
       });
     }),
   );
@@ -87,7 +87,7 @@ function namesTaken(
   const taken = new Map<string, string>();
   for (const { id, addresses } of groups) {
     taken.set(id.toLowerCase(), 'an instance');
-    for (const address of addresses) taken.set(address.id.toLowerCase(), 'an address');
+    for (const address of addresses) taken.set(address.id.toLowerCase(), 'a VIP');
   }
   const ids = groupedBy(resources, ({ id }) => id.toLowerCase());
   const twice = [...ids].flatMap(([id, same]) => (same.length > 1 ? [id] : []));
@@ -95,9 +95,9 @@ function namesTaken(
     const name = value.toLowerCase();
     const made = twice.find((id) => id === name || id.startsWith(`${name}-`));
     const holder = taken.get(name) ?? (made === undefined ? undefined : `another resource, ${made}`);
-    taken.set(name, 'something else of this file');
+    taken.set(name, 'another entry in this file');
     if (holder === undefined) return [];
     const summary = `the name '${value}' is already used by ${holder}`;
-    return [report(companionFindings.nameTaken, { summary, at, help: 'choose another one' })];
+    return [report(companionFindings.nameTaken, { summary, at, help: 'choose another name' })];
   });
 }

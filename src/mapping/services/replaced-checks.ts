@@ -34,19 +34,19 @@ function assignServiceOutcomes(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
 ): RuleOutcome[] {
-  const counts = `One failed monitor of ${id} is enough, and Pacemaker tries again on the node after 60 s.`;
+  const counts = `A single failed monitor of ${id} counts as a failure. Pacemaker tries the service on that node again after 60 s.`;
   return definitions.flatMap((definition) =>
     assignDefinitionOutcomes(definition, {
       fate: 'approximate',
-      reason: `The cluster runs ${unit} itself, as ${id} ${where}: it starts, restarts and stops it; the check only asked whether it runs.`,
+      reason: `The cluster runs ${unit} itself, as the resource ${id}, ${where}. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
       wayOut: left,
       lines: {
-        script: `${id} is the service that it checked.`,
-        process: `${id} is the service that it checked.`,
-        interval: interval ?? `The monitor interval of ${id}.`,
+        script: `The resource ${id} is the service that this line checked.`,
+        process: `The resource ${id} is the service that this line checked.`,
+        interval: interval ?? `This becomes the monitor interval of ${id}.`,
         weight,
-        user: { fate: 'not-needed', reason: 'The unit of systemd defines the user of the service.' },
-        init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and knows its state.' },
+        user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
+        init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
       },
       rest: { fate: 'approximate', reason: failing ?? counts, wayOut: patient },
     }),
@@ -56,7 +56,7 @@ function assignServiceOutcomes(
 export const coveredCheck: Rule = {
   name: 'covered-check',
   sentence:
-    'a check that only asks for a service that the cluster runs as a clone is replaced by a colocation: with the score in needed-by, or with --manage-services its weight',
+    'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
   apply({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
     return [...groupedBy(replaced, keyOf).values()].map((groups) => ({
@@ -78,7 +78,7 @@ function definitionsOf({ service, unit, definitions }: AskedService): RuleOutcom
   const [leave, patient] = service.found
     ? [
         'translate without `--manage-services`',
-        `\`pcs resource meta ${id} migration-threshold=3\`: the service is restarted on the same node, and the third failure moves the addresses`,
+        `run \`pcs resource meta ${id} migration-threshold=3\`. The service is then restarted on the same node, and the third failure moves the VIPs`,
       ]
     : [
         `remove ${id} from kp2pcm.yaml and translate again`,
@@ -88,18 +88,18 @@ function definitionsOf({ service, unit, definitions }: AskedService): RuleOutcom
     id,
     unit,
     weight: service.found
-      ? 'The score of the colocation, unless the entry has its own weight.'
-      : 'Replaced by the score in needed-by of kp2pcm.yaml.',
-    left: `If the cluster should not start and stop the service, ${leave}: the check then only asks, as before.`,
-    patient: `Nothing needs doing unless the addresses should leave the node only after more failures. Then ${patient}.`,
+      ? 'This becomes the score of the colocation constraint, unless the tracking entry has its own weight.'
+      : 'The score under needed-by in kp2pcm.yaml replaces this weight.',
+    left: `If the cluster should not start and stop the service, ${leave}. The check then only tests the service, as before.`,
+    patient: `No action is needed unless the VIPs should move only after several failures. In that case, ${patient}.`,
   });
 }
 
 function entriesOf({ group, effects, service: { name, found }, score, weight }: AskedService): RuleOutcome[] {
   const words = fateInWords(
     score === weight ? 'equivalent' : 'approximate',
-    `Colocation of ${group.id} with ${name.value}-clone: ${score === 'INFINITY' ? 'always' : score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
-    `The configuration has ${weight === 'INFINITY' ? 'weight 0, which is INFINITY there' : `the weight ${weight}`}: write that in needed-by of ${name.value} to keep it.`,
+    `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
+    `keepalived.conf has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
   );
   return effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, words));
 }
@@ -112,10 +112,10 @@ function becomesService(
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
-    detail: `Pacemaker runs systemd:${unit} on ${nodes}; systemd must not start it too.${tracked.map(({ group }) => describeScriptFiles(group, unit)).join('')}`,
+    detail: `Pacemaker runs systemd:${unit} on ${nodes}, so systemd must no longer start it.${tracked.map(({ group }) => describeScriptFiles(group, unit)).join('')}`,
     at: definitions[0]?.directive.span,
     help: isGuess
-      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there; if it is wrong, use the right one in the check, with systemctl is-active`
+      ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
       : `disable ${unit} in systemd on ${nodes}, without stopping it`,
   });
 }
@@ -124,7 +124,7 @@ function becomesService(
 function describeScriptFiles(group: MovingGroup, unit: string): string {
   const files = scriptFilesOf(group);
   if (files.length === 0) return '';
-  return ` Check whether ${files.join(' and ')} stop or restart ${unit}. If they do, remove that from them. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
+  return ` Check whether ${files.join(' and ')} stop or restart ${unit}. If they do, remove those commands. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
 }
 
 function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
@@ -132,14 +132,14 @@ function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diag
   const differences = groups.flatMap(({ group, score, weight }) =>
     score === weight
       ? []
-      : [` For ${group.source.name} kp2pcm.yaml has ${score}, and the configuration ${weight}.`],
+      : [` For ${group.source.name}, kp2pcm.yaml has ${score}, but keepalived.conf has ${weight}.`],
   );
   return report(pacemakerFindings.checkCovered, {
     summary: `the service ${service.name.value} of kp2pcm.yaml replaces ${name}`,
     detail: `needed-by sets the score for ${groups.map(({ group }) => group.source.name).join(', ')}, so the check has no effect there.${differences.join('')}`,
     at: definitions[0]?.directive.span,
     help:
-      differences.length > 0 ? 'write the weights of the configuration in needed-by to keep them' : undefined,
+      differences.length > 0 ? 'to keep the weights of keepalived.conf, write them under needed-by' : undefined,
   });
 }
 
@@ -148,7 +148,7 @@ function notTold({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
-    detail: 'They are notified if the group moves, but not of FAULT or a lower priority.',
+    detail: 'They are notified when the resource group moves, but not of FAULT or of a lower priority.',
     at: definitions[0]?.directive.span,
     help: `if they must be notified, make ${name} a clone that ${group.source.name} needs`,
   });
@@ -157,7 +157,7 @@ function notTold({ service, group, definitions }: AskedService): Diagnostic {
 export const memberCheck: Rule = {
   name: 'member-check',
   sentence:
-    'a check that only asks for a service which the cluster runs with the same addresses is not used there: the cluster monitors the service',
+    'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
   apply({ services: { asked, gone } }) {
     const distant = asked.filter(({ becomes }) => becomes === 'distant');
     const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(keyOf));
@@ -174,19 +174,19 @@ export const memberCheck: Rule = {
 /** How to run the service on every node with the companion file. */
 function asClone({ service: { name, what, found }, unit }: AskedService): string {
   if (found)
-    return `remove ${unit} from the notify scripts, make it a service in kp2pcm.yaml with \`clone: true\``;
+    return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
   if (what.kind === 'ganesha')
-    return `write \`agent: systemd:nfs-ganesha\` and \`clone: true\` for ${name.value} in kp2pcm.yaml, and its disk as a service of its own`;
+    return `make the disk of ${name.value} a separate service in kp2pcm.yaml, and give ${name.value} \`agent: systemd:nfs-ganesha\` and \`clone: true\``;
   return what.kind === 'nfs'
-    ? `put \`agent: systemd:nfs-server\`, the disk and the exports instead of the \`nfs\` of ${name.value}, as in docs/companion.md, the server with \`clone: true\``
-    : `write \`clone: true\` for ${name.value} in kp2pcm.yaml, without follows`;
+    ? `replace the \`nfs\` of ${name.value} with separate services for the disk, the exports and the server, as in docs/companion.md. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
+    : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
 function usualNfsInterval(id: string): FateInWords {
   return fateInWords(
     'approximate',
     `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
-    `Nothing needs doing unless a failure must be noticed sooner. Then \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+    `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
   );
 }
 
@@ -194,9 +194,9 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
   const { name, service, unit, group, effects, definitions, isTold } = found;
   const { name: instance } = group.source;
   const id = service.name.value;
-  const failing = `Pacemaker restarts ${id} when it fails, and moves to another node if it continues to fail; the check moved the addresses at once.`;
+  const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
   // By the resource, since an `nfs` has no `meta` in kp2pcm.yaml.
-  const patient = `Nothing needs doing unless the first failure should move the addresses. Then \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Pacemaker starts a member of a group only after the members before it.
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
@@ -207,11 +207,11 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
       ...assignServiceOutcomes(isSpeaking ? definitions : [], {
         id,
         unit,
-        weight: `${id} runs where the addresses are.`,
-        where: `with the addresses of ${instance}`,
+        weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
+        where: `together with the VIPs of ${instance}`,
         interval: what.kind === 'nfs' ? usualNfsInterval(id) : undefined,
         failing,
-        left: `If ${unit} should run on every node, ${asClone(found)}, and \`needed-by: ${instance}\`; then translate again.`,
+        left: `If ${unit} should run on every node, ${asClone(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
         patient,
       }),
       ...effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
@@ -219,7 +219,7 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
         summary: `the service ${serviceInWords(service)} replaces ${name}`,
-        detail: `${id} runs only with the addresses of ${instance}, so the check is not used for them. ${failing} If ${id} can run on no node, ${withoutService}.`,
+        detail: `${id} runs only together with the VIPs of ${instance}, so the check is not used for them. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
       ...(isTold ? [notTold(found)] : []),
@@ -234,20 +234,20 @@ function asksEverywhere(found: AskedService): Contribution {
   const isOwn = home === group;
   const isHard = effects.some(({ weight }) => weight === 0);
   const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
-  const asks = `${name} ${isGuess ? 'seems to ask' : 'asks'}`;
+  const asks = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
   const clone = asClone(found).replace(/^./, (first) => first.toUpperCase());
   const entry = fateInWords(
     'approximate',
-    `Location rules of ${group.id}, as for any check. But ${asks} for ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}; with Keepalived it ran on every node.`,
-    `${clone}, and \`needed-by\` with the instances that need it${isOwn ? `; or remove ${name} from ${instance}, since the cluster monitors ${id} itself` : ''}. Then translate again.`,
+    `This becomes location rules of ${group.id}, as for any check. But ${asks} ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}. With Keepalived, ${id} ran on every node.`,
+    `${clone}. List the instances that need it under \`needed-by\`${isOwn ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,
   );
-  const nowhere = `The addresses of ${instance} may only run where ${id} runs, and ${id} only starts where they are: neither can move to another node.`;
+  const nowhere = `The VIPs of ${instance} may only run where ${id} runs, and ${id} only starts where the VIPs are. Neither can therefore move to another node.`;
   const better = 'With this weight, the active node always has an advantage over the others.';
   return {
     outcomes: effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
     diagnostics: [
       report(pacemakerFindings.checkOfFollowing, {
-        summary: `${asks} on every node for ${id}, which runs only where ${place} is active`,
+        summary: `${asks} ${id} on every node, but that service runs only where ${place} is active`,
         detail: isOwn ? (isHard ? nowhere : better) : `${drawn} where ${place} is active.`,
         at: definitions[0]?.directive.span,
         help: isOwn
@@ -268,12 +268,12 @@ function waitingForEachOther(distant: readonly AskedService[]): Diagnostic[] {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary: `${names.join(' and ')} wait for each other’s services`,
-      detail: 'Each tracks a check of a service that runs with another one of them: none would start.',
+      detail: 'Each instance tracks a service that runs only together with another of these instances, so none would start.',
       at: circle[0]?.at,
       notes: circle
         .slice(1)
-        .map(({ value, at }) => ({ text: `this one waits for the service of ${value}`, at })),
-      help: 'make the services clones, and name both instances in their needed-by',
+        .map(({ value, at }) => ({ text: `this check waits for the service of ${value}`, at })),
+      help: 'make the services clones, and list both instances under their needed-by',
     });
   });
 }
@@ -283,7 +283,7 @@ const name = 'managed-service';
 export const managedService: Rule = {
   name,
   sentence:
-    'with --manage-services, a check that only asks whether a service runs becomes a clone of the service; its weight becomes a colocation',
+    'with --manage-services, a check that only tests whether a service is running becomes a clone of that service; its weight becomes a colocation constraint',
   apply(context) {
     const { all, staying } = context.services;
     const own = all.filter(({ found }) => found?.origin.rule === name);
@@ -299,17 +299,17 @@ export const managedService: Rule = {
 function leftAlone({ name: check, unit, why, definitions }: SettledServices['staying'][number]): Diagnostic {
   const { detail, help } = {
     taken: {
-      detail: `${unit} is in the plan already, for a notify script or from kp2pcm.yaml, and a service is one resource.`,
-      help: 'a failure of the resource has its own effect: remove the check if it asks for nothing more',
+      detail: `${unit} is already in the plan, because of a notify script or kp2pcm.yaml, and a service can be only one resource.`,
+      help: 'the cluster reacts to a failure of that resource itself, so remove the check if it tests nothing else',
     },
     stopped: {
-      detail: `A notify script stops ${unit}, or a service that may be the same, which the cluster would treat as a failure.`,
-      help: `nothing needs doing; if no notify script starts and stops ${unit}, it becomes a service`,
+      detail: `A notify script stops ${unit}, or a service that may be the same one. The cluster would treat that as a failure.`,
+      help: `no action is needed. ${unit} becomes a service if no notify script starts and stops it`,
     },
     weights: {
       detail:
-        'A colocation has one score for all nodes, and no reverse; and only one check can become the service.',
-      help: 'track it with one weight, without reverse, in every node’s configuration',
+        'A colocation constraint has one score for all nodes and cannot express reverse. Also, only one check can become the service.',
+      help: 'track the check with the same weight, and without reverse, in every node’s configuration',
     },
   }[why];
   return report(pacemakerFindings.serviceStaysCheck, {

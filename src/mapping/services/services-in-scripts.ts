@@ -25,7 +25,7 @@ const name = 'notified-service';
 export const notifiedService: Rule = {
   name,
   sentence:
-    'with --manage-services, notify scripts that only start a service with the addresses and stop it without them are replaced by the service, in the group after the addresses',
+    'with --manage-services, notify scripts that only start a service in MASTER and stop it in other states are replaced by that service, which joins the resource group after the VIPs',
   apply(context) {
     const own = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
@@ -38,19 +38,19 @@ export const notifiedService: Rule = {
 /** The outcome of a script that is replaced by a service of the cluster. */
 function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledService): RuleOutcome[] {
   const { event, from } = script;
-  const is = `${serviceInWords(service)} is the service that it`;
-  const stopped = `${is} stopped: the cluster stops it when the addresses of ${group.id} leave the node.`;
-  const started = `${is} started: the cluster starts it where the addresses of ${group.id} are, and restarts it when it fails.`;
+  const replacement = `The service ${serviceInWords(service)} replaces this script.`;
+  const stopped = `${replacement} The cluster stops the service when the VIPs of ${group.id} leave the node.`;
+  const started = `${replacement} The cluster starts the service on the node that holds the VIPs of ${group.id}, and restarts it when it fails.`;
   if (event !== 'master') return assignOutcome([from], 'equivalent', stopped);
   if (stopsInBackup) return assignOutcome([from], 'equivalent', started);
   const wayOut = service.found
-    ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml; or translate without \`--manage-services\`, and the script is run as before.`
-    : `write \`clone: true\` for ${service.name.value} in kp2pcm.yaml, without follows, remove ${call.unit} from the notify scripts, and translate again.`;
+    ? `remove ${call.unit} from the notify script and make it a service with \`clone: true\` in kp2pcm.yaml. Or translate without \`--manage-services\`, so that the script runs as before.`
+    : `replace \`follows\` with \`clone: true\` for ${service.name.value} in kp2pcm.yaml, remove ${call.unit} from the notify scripts, and translate again.`;
   return assignOutcome(
     [from],
     'approximate',
-    `${started} In BACKUP the service continued to run; the cluster stops it there.`,
-    `Nothing needs doing unless it should continue there. Then ${wayOut}`,
+    `${started} With Keepalived the service kept running in BACKUP, but the cluster stops it there.`,
+    `No action is needed unless the service should keep running in BACKUP. In that case, ${wayOut}`,
   );
 }
 
@@ -67,17 +67,17 @@ function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
     const check = services.waitingFor(unit, group.id)?.name;
     const [detail, help] = own.has(unit)
       ? [
-          `kp2pcm.yaml has ${unit} already, and a service is one resource.`,
-          `the cluster runs this service: remove the script, and those that stop ${unit}`,
+          `kp2pcm.yaml already defines ${unit}, and a service can be only one resource.`,
+          `the cluster runs this service, so remove this script and the scripts that stop ${unit}`,
         ]
       : check === undefined
         ? [
             `Not every node has a script that only stops ${unit}, or other scripts manage it too.`,
-            `let notify_backup stop ${unit} on every node, with nothing else in the command, in one instance only`,
+            `on every node, let notify_backup stop ${unit} and do nothing else, and do so in one instance only`,
           ]
         : [
-            `${check} can forbid a node, and may depend on ${unit}. As a member of ${group.id}, ${unit} would start only after the addresses, which would wait for ${check}.`,
-            `remove ${check} from ${group.source.name}, since the cluster would monitor ${unit}; or let it ask for one unit with systemctl is-active`,
+            `${check} can ban a node, and may depend on ${unit}. As a member of ${group.id}, ${unit} would start only after the VIPs, but the VIPs would wait for ${check} to succeed.`,
+            `remove ${check} from ${group.source.name}, because the cluster would monitor ${unit}. Or make the check test a single unit with systemctl is-active`,
           ];
     const { words, span: at } = script.from.directive;
     return report(pacemakerFindings.notifyStays, {
@@ -92,7 +92,7 @@ function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
 export const coveredScript: Rule = {
   name: 'covered-script',
   sentence:
-    'a notify script that only starts or stops a service, or mounts a disk, which the cluster runs with the same addresses is replaced by that service',
+    'a notify script that only starts or stops a service, or mounts a disk, is replaced if the cluster runs that service or disk together with the same VIPs',
   apply(context) {
     const {
       services: { called },
@@ -118,18 +118,18 @@ export const coveredScript: Rule = {
 function leftToService({ script, call, service: { name }, group }: CalledService, nodes: string): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
-    detail: `The cluster runs it with the addresses of ${group.id}, so these scripts are no longer run. It is restarted after a failure, and a move waits until it has stopped; Keepalived only ran the scripts.`,
+    detail: `The cluster runs the service together with the VIPs of ${group.id}, so these scripts no longer run. Unlike Keepalived, the cluster restarts the service after a failure, and waits for it to stop before it moves the VIPs.`,
     at: script.from.directive.span,
-    help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the node with the addresses`,
+    help: `disable ${call.unit} in systemd on ${nodes}, without stopping it on the active node`,
   });
 }
 
 function stillRun({ script, call, service: { name, place }, group }: CalledService): Diagnostic {
   const where =
-    place.kind === 'clone' ? 'on every node' : `only where the addresses of ${place.instance.value} are`;
+    place.kind === 'clone' ? 'on every node' : `only on the node that holds the VIPs of ${place.instance.value}`;
   return report(pacemakerFindings.scriptAgainstService, {
     summary: `a notify script of ${group.source.name} ${call.verb}s ${call.unit}, which the cluster runs as ${name.value}`,
-    detail: `kp2pcm.yaml runs it ${where}. The script is still run, and the cluster treats what it does as a failure, or reverts it.`,
+    detail: `According to kp2pcm.yaml, the service runs ${where}. The script still runs, and the cluster either treats its effect as a failure or reverts it.`,
     at: script.from.directive.span,
     help: `remove the script from keepalived.conf, or ${name.value} from kp2pcm.yaml`,
   });
@@ -138,7 +138,7 @@ function stillRun({ script, call, service: { name, place }, group }: CalledServi
 export const serviceInScript: Rule = {
   name: 'service-in-script',
   sentence:
-    'a notify script that may manage what a service of kp2pcm.yaml manages is run unchanged, with a warning',
+    'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
   apply({ groups, services: { all, replaced } }) {
     const services = all.flatMap((service) => (service.found ? [] : [{ service, words: wordsOf(service) }]));
     const names = all.map(({ name }) => name.value);
@@ -159,7 +159,7 @@ export const serviceInScript: Rule = {
       const inFiles = scripts.filter(({ argv }) => scriptFileOf(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node, and remove what starts, stops, mounts or unmounts anything of ${names.join(', ')}: the cluster does that, and the scripts are still run.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node. Remove all commands that start, stop, mount or unmount any part of ${names.join(', ')}. The cluster does this work, and the scripts still run.`,
         when: 'before',
         from: placesOf(inFiles.map(({ from }) => from)),
       };
@@ -187,13 +187,13 @@ function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Nam
   );
   return report(pacemakerFindings.serviceInScript, {
     summary: `a notify script of ${source.name} names ${first.word}, which the cluster manages as ${name.value}`,
-    detail: 'The script is still run.',
+    detail: 'The script still runs after the migration.',
     at: directive.span,
     notes: [
-      ...inFile.map(({ script }) => ({ text: 'so does this one', at: script.from.directive.span })),
-      { text: 'the service is here', at: name.at },
+      ...inFile.map(({ script }) => ({ text: 'this script names it too', at: script.from.directive.span })),
+      { text: 'the service is defined here', at: name.at },
     ],
-    help: `remove from the script what starts, stops, mounts or unmounts it, or remove ${name.value} from kp2pcm.yaml`,
+    help: `remove the commands that start, stop, mount or unmount it from the script, or remove ${name.value} from kp2pcm.yaml`,
   });
 }
 
@@ -220,7 +220,7 @@ function plainWord(word: string): string {
 
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
-  sentence: 'a script that stops or starts Keepalived itself is run unchanged, with a warning',
+  sentence: 'a script that stops or starts Keepalived itself runs unchanged, with a warning',
   apply({ cluster, services: { gone } }) {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
@@ -256,7 +256,7 @@ function tell(
     detail: effect,
     at: from.directive.span,
     notes: scripts.flatMap((script, index) => [
-      ...(index > 0 ? [{ text: 'the same here', at: script.from.directive.span }] : []),
+      ...(index > 0 ? [{ text: 'the same applies here', at: script.from.directive.span }] : []),
       ...(script.at ? [{ text: 'this command does it', at: script.at }] : []),
     ]),
     help,
@@ -265,7 +265,7 @@ function tell(
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
-    instruction: `It ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${effect} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
+    instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${effect} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
     when: 'before',
     from: placesOf(scripts.map((script) => script.from)),
   };
@@ -277,27 +277,27 @@ function instead(change: string, { configurations }: FailoverCluster): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
   );
-  const tried = `${change}, without a weight, and try that with Keepalived first`;
+  const tried = `${change}. Track it without a weight, and try that with Keepalived first`;
   return preempts
-    ? `${tried}. The addresses then return by themselves when the check succeeds again. ${staying}`
+    ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${staying}`
     : tried;
 }
 
 const staying =
-  'If the service does not stand that, as a database after a failover, set nopreempt with state BACKUP on all nodes';
+  'If the service cannot tolerate a failback, as is the case for a database, set nopreempt and state BACKUP on all nodes';
 
 const starting: Meaning = {
   finding: pacemakerFindings.scriptStartsKeepalived,
   does: 'starts Keepalived',
-  effect: 'After the migration it would run beside Pacemaker, and both would have the addresses.',
-  help: 'remove the command from the script before the cutover: the preflight of migrate.sh stops at it',
+  effect: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
+  help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
 };
 
 const asking: Meaning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
-  effect: 'It asks whether Keepalived runs. With weight 0 no node can then have the addresses.',
-  help: 'remove it before the migration: without Keepalived nobody ran it, so it never moved anything',
+  effect: 'The check tests whether Keepalived is running. With weight 0, no node can hold the VIPs once it fails.',
+  help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
 function whatItMeans(
@@ -314,12 +314,12 @@ function whatItMeans(
   const change = server
     ? `track the server of each node in a vrrp_script${checkLike(server)}`
     : check === undefined
-      ? 'test the same in a vrrp_script that ends with exit 1'
-      : 'let the script end with exit 1 instead';
+      ? 'test the same condition in a vrrp_script that fails with exit 1'
+      : 'let the script fail with exit 1 instead';
   const stop = {
     finding: pacemakerFindings.scriptStopsKeepalived,
-    does: 'stops Keepalived to give up the addresses',
-    effect: `With Pacemaker a stop moves nothing: this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would be gone.`,
+    does: 'stops Keepalived to give up the VIPs',
+    effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
     help: instead(change, cluster),
   };
   if (call) return check === undefined ? stop : checkMeans(script, configuration, stop);
@@ -327,8 +327,8 @@ function whatItMeans(
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
-    does: 'may stop Keepalived to give up the addresses',
-    effect: `The only server is the node’s own, and its script is not among the given files. ${stop.effect}`,
+    does: 'may stop Keepalived to give up the VIPs',
+    effect: `The only real server is the node’s own, and its script is not among the given files. ${stop.effect}`,
   };
 }
 
@@ -344,12 +344,12 @@ function checkMeans(
   );
   const weight = weights.find((candidate) => candidate !== 0);
   if (weight !== undefined)
-    return { ...lost, effect: `With Pacemaker only its failure counts, with weight ${weight}.` };
+    return { ...lost, effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.` };
   // A node that is stopped stays away, and so do the addresses where no node takes them back.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...lost,
-    effect: 'Pacemaker moves them because the check fails, and back when it succeeds again.',
+    effect: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
     help: `${staying[0]?.toLowerCase()}${staying.slice(1)}`,
   };
 }

@@ -66,12 +66,12 @@ function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...Sta
   if (state === 'fault')
     return {
       summary: `a node that was in FAULT can never take over ${group.name}`,
-      detail: `Today a notify script stops ${unit} in FAULT, also after a short failure of a link. Then ${failing}.`,
+      detail: `Today a notify script stops ${unit} in FAULT, even after a short link failure. Then ${failing}.`,
     };
   if (state === 'stop')
     return {
       summary: `a node on which Keepalived was restarted can never take over ${group.name}`,
-      detail: `Today a notify script stops ${unit} when Keepalived ends. After its next start ${failing}.`,
+      detail: `Today a notify script stops ${unit} when Keepalived stops. After Keepalived's next start, ${failing}.`,
     };
   const nodes = [...new Set(checks.map(({ node }) => node))];
   const isEverywhere = group.contenders.every(({ node }) => nodes.includes(node));
@@ -81,8 +81,8 @@ function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...Sta
       : '';
   return {
     summary: isEverywhere
-      ? `a node without the addresses of ${group.name} can never take them over`
-      : `${nodes.join(' and ')} can never take over the addresses of ${group.name}`,
+      ? `a node without the VIPs of ${group.name} can never take them over`
+      : `${nodes.join(' and ')} can never take over the VIPs of ${group.name}`,
     detail: `Today a notify script stops ${unit} in BACKUP. Then ${failing}.${atStart}`,
   };
 }
@@ -111,7 +111,7 @@ function movesNothing(given: ElectionGroup, { object, stopped }: StandbyCheck): 
   });
   return {
     summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${holder.node}`,
-    detail: `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes too. While it fails on ${holder.node}, ${priorities.join(', ')}.`,
+    detail: `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes too. While the check fails on ${holder.node}, the priorities are: ${priorities.join(', ')}.`,
   };
 }
 
@@ -125,17 +125,17 @@ function tell(
   const { unit, by, isGuess } = stopped;
   const [entry, definition = entry] = object.from;
   const migrated = remains
-    ? `After the migration this is the same: ${unit} is still stopped there, and the check still counts.`
-    : `After the migration it is over: the cluster runs ${unit} with the addresses, and does not use the check.`;
+    ? `The migration does not change this: the notify script still stops ${unit}, and the check still counts.`
+    : `The migration fixes this: the cluster runs ${unit} together with the VIPs, and does not use the check.`;
   return report(pacemakerFindings.checkOfStopped, {
     summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
-    detail: isGuess ? `That it does is a guess from its name and its command. ${detail}` : detail,
+    detail: isGuess ? `kp2pcm guesses this dependency from the name and the command of the check. ${detail}` : detail,
     after: migrated,
     at: by[0],
     notes: [
       ...by.slice(1).map((at) => ({ text: `this command stops ${unit}`, at })),
       {
-        text: `${object.name} ${isGuess ? 'seems to ask' : 'asks'} for ${unit}`,
+        text: `${object.name} ${isGuess ? 'seems to test' : 'tests'} ${unit}`,
         ...(definition && { at: definition }),
       },
       ...others.flatMap((other) => {
@@ -144,7 +144,7 @@ function tell(
       }),
     ],
     help: remains
-      ? `let ${unit} run on every node, and remove this stop; or make it a service in kp2pcm.yaml with \`follows: ${name}\`, and remove ${object.name} and what starts and stops ${unit} in the scripts`
-      : `for the time until the migration, remove ${object.name} from ${name}, or this stop`,
+      ? `let ${unit} run on every node, and remove this stop command. Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, and remove the commands that start and stop ${unit} from the scripts`
+      : `to fix it before the migration, remove ${object.name} from ${name}, or remove this stop command`,
   });
 }

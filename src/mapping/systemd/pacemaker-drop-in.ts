@@ -7,7 +7,7 @@ import type { Rule } from '../rule.ts';
 export const processScripts: Rule = {
   name: 'process-scripts',
   sentence:
-    'startup_script, shutdown_script and the delays after a start become commands of pacemaker’s unit in systemd',
+    'startup_script, shutdown_script and the startup delays become commands in a systemd drop-in for pacemaker.service',
   apply({ cluster }) {
     const { configurations, nodes } = cluster;
     const own = configurations.flatMap((configuration) =>
@@ -58,16 +58,16 @@ function dropIn({ globals }: NodeConfiguration): PlanFile[] {
     .join(', ')
     .replace(/, (?=\w+$)/, ' and ');
   const content = [`# Keepalived's ${what}.`, '[Service]', ...lines, ''].join('\n');
-  const why = `replaces ${what} of Keepalived at Pacemaker's start and stop`;
+  const why = `replaces Keepalived's ${what} when Pacemaker starts and stops`;
   return [{ path: dropInPath, mode: '0644', content, why }];
 }
 
 function assignDelayOutcomes({ globals }: NodeConfiguration): RuleOutcome[] {
-  const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) delays its start by the same time: meanwhile the node is a member of the cluster, but takes no address.`;
+  const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) delays the start of Pacemaker by the same time. During the delay, the node is a member of the cluster but takes no VIP.`;
   return [globals.startupDelayMs, globals.delayAfterBootMs].flatMap(({ value, from }) =>
     value > 0
       ? assignOutcome([from], 'equivalent', reason)
-      : assignOutcome([from], 'not-needed', 'There is nothing to wait for.'),
+      : assignOutcome([from], 'not-needed', 'The delay is 0, so there is nothing to wait for.'),
   );
 }
 
@@ -90,7 +90,7 @@ function assignProcessScriptOutcomes(configuration: NodeConfiguration): RuleOutc
     const timeouts = findGlobalLines(configuration, `${when}_script_timeout`);
     if (!script) return assignOutcome(timeouts, 'not-needed', 'There is no script for this timeout.');
     const moment = when === 'startup' ? 'before Pacemaker starts' : 'after Pacemaker has stopped';
-    const reason = `A drop-in of pacemaker.service on this node (${dropInPath}) runs it ${moment}, limited by its timeout.`;
+    const reason = `A drop-in for pacemaker.service on this node (${dropInPath}) runs the script ${moment}, with the same timeout.`;
     return assignOutcome([script.from, ...timeouts], 'equivalent', reason);
   });
 }

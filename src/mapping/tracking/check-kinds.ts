@@ -36,7 +36,7 @@ const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
 const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
 const scoreUnlessOwn = (block: string) =>
-  `The score of the location rule, unless the ${block} entry has its own weight.`;
+  `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
 
 /** How often the monitor reads a tracked file or counts processes. The kernel notified Keepalived of each change. */
 const pollInterval = '1s';
@@ -49,7 +49,7 @@ function formatInterval(intervalMs: number): string {
 const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> = {
   rule: 'track-script',
   sentence:
-    'a vrrp_script becomes a cloned agent that runs it and sets a node attribute; its weight becomes a location rule',
+    'a vrrp_script becomes a cloned agent that runs the script and sets a node attribute; its weight becomes a location rule',
   kind: 'script',
   checksIn: ({ checks }) => checks.scripts,
   definedIn: (node) => node.scripts.map((script) => ({ ...script, umask: formatUmask(node) })),
@@ -66,7 +66,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     },
     operations: formatInterval(intervalMs),
     meta: retriedAfterFailure,
-    does: `runs vrrp_script ${name} and sets ${attribute}: 0 success, 1 failure`,
+    does: `runs vrrp_script ${name} and sets ${attribute} to 0 on success and 1 on failure`,
   }),
   fidelity: 'exact',
   states: { up: ['eq', '0', 'succeeds'], down: ['eq', '1', 'fails'] },
@@ -74,16 +74,16 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
   keyword: 'vrrp_script',
   outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
-    reason: `The agent ${id} runs it on each node and sets the attribute ${attribute}.`,
+    reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     lines: {
-      script: exact(`The command that ${id} runs, exactly as written, without a shell.`),
-      interval: exact(`The interval of the monitor of ${id}, which runs the script.`),
-      timeout: exact(`${id} ends the script after this time and counts a failure.`),
-      rise: exact(`A parameter of ${id}.`),
-      fall: exact(`A parameter of ${id}.`),
+      script: exact(`${id} runs this command exactly as written, without a shell.`),
+      interval: exact(`This becomes the monitor interval of ${id}. Each monitor runs the script.`),
+      timeout: exact(`${id} kills the script after this time and counts a failure.`),
+      rise: exact(`This becomes a parameter of ${id}.`),
+      fall: exact(`This becomes a parameter of ${id}.`),
       weight: exact(scoreUnlessOwn('track_script')),
       user: exact(`${id} runs the command as this user.`),
-      init_fail: notNeeded('Without effect in Keepalived 2: the first result decides, as in the cluster.'),
+      init_fail: notNeeded('This setting has no effect in Keepalived 2. The first result decides, as in the cluster.'),
     },
   }),
 };
@@ -91,7 +91,7 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
 const files: CheckKind<TrackedFile> = {
   rule: 'track-file',
   sentence:
-    'a tracked file becomes a cloned agent that reads it each second and sets a node attribute, whose value is a score of the group',
+    'a tracked file becomes a cloned agent that reads the file every second and sets a node attribute, whose value is a score for the resource group',
   kind: 'file',
   checksIn: ({ checks }) => checks.files,
   definedIn: ({ trackFiles }) => trackFiles,
@@ -108,16 +108,16 @@ const files: CheckKind<TrackedFile> = {
     },
     operations: pollInterval,
     meta: retriedAfterFailure,
-    does: `reads track_file ${name} and sets ${attribute} to its effect on the priority`,
+    does: `reads track_file ${name} and sets ${attribute} to the resulting change of the priority`,
   }),
   noun: 'tracked file',
   keyword: 'track_file',
   outcome: ({ id, attribute }) => ({
     fate: 'equivalent',
-    reason: `The agent ${id} reads the file each second, and sets the attribute ${attribute}.`,
+    reason: `The agent ${id} reads the file every second and sets the attribute ${attribute}.`,
     lines: {
-      file: `The file that ${id} reads.`,
-      weight: `${id} multiplies the value with it, unless the track_file entry has its own weight.`,
+      file: `${id} reads this file.`,
+      weight: `${id} multiplies the value in the file by this weight, unless the track_file entry has its own weight.`,
       init_file: `${id} writes the value when it starts and the file is missing. With overwrite it also replaces a file from before the last boot.`,
     },
   }),
@@ -143,21 +143,21 @@ const processes: CheckKind<TrackedProcess> = {
     },
     operations: pollInterval,
     meta: retriedAfterFailure,
-    does: `counts the processes of vrrp_track_process ${name} and sets ${attribute}: 0 enough, 1 not`,
+    does: `counts the processes of vrrp_track_process ${name} and sets ${attribute} to 0 if their number is right and 1 if not`,
   }),
   states: { up: ['eq', '0', 'runs'], down: ['eq', '1', 'does not run'] },
   noun: 'process',
   keyword: 'vrrp_track_process',
   outcome: ({ id }) => {
-    const counts = `The number of processes that ${id} expects.`;
-    const waits = `How long ${id} waits before a change has an effect, in whole seconds.`;
+    const counts = `This sets the number of processes that ${id} expects.`;
+    const waits = `This sets how long ${id} waits before a change takes effect, in whole seconds.`;
     return {
       fate: 'equivalent',
-      reason: `The agent ${id} counts such processes each second.`,
+      reason: `The agent ${id} counts the matching processes every second.`,
       lines: {
-        process: `The process that ${id} looks for.`,
-        param_match: `How ${id} compares the arguments.`,
-        full_command: `${id} compares the command line, not the name that the kernel gives it.`,
+        process: `${id} counts the processes that match this line.`,
+        param_match: `This sets how ${id} compares the arguments.`,
+        full_command: `${id} compares the command line instead of the kernel's name for the process.`,
         weight: scoreUnlessOwn('track_process'),
         quorum: counts,
         quorum_max: counts,
@@ -190,11 +190,11 @@ function pinging(host: string, source: string | undefined, attribute: string, wh
     },
     operations: '1s',
     fidelity: 'approximate',
-    does: `pings ${what} and sets ${attribute}: 1 answers, 0 does not`,
+    does: `pings ${what} and sets ${attribute} to 1 if it answers and 0 if not`,
   };
 }
 
-const isDown = exact('Keepalived never opens the session, so it is always down; the scores include that.');
+const isDown = exact('Keepalived never opens this session, so it is always down. The scores take that into account.');
 
 const sessions: CheckKind<BfdInstance> = {
   rule: 'track-bfd',
@@ -213,10 +213,10 @@ const sessions: CheckKind<BfdInstance> = {
   outcome: ({ id, definition: { session } }) => {
     const differs = {
       fate: 'approximate' as const,
-      reason: `Pacemaker has no BFD. ${id} pings the neighbour each second and, by its settings, notices a failure within about 2 to 4 seconds; the session noticed it after ${session && detectionMs(session)} ms. Whether the neighbour forwards packets is not tested.`,
+      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && detectionMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
       wayOut: defaultWorkaroundOf(['bfd_instance']),
     };
-    const pinged = `${id} pings this address; no BFD daemon needs to run there.`;
+    const pinged = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {
       ...differs,
       lines: {
@@ -258,8 +258,8 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   outcome: ({ id }) => {
     const differs = {
       fate: 'approximate' as const,
-      reason: `${id} pings the host each second with three packets, of which one answer is enough, and by its settings notices a failure within about 2 to 4 seconds; interval, timeout, rise and fall are not used.`,
-      wayOut: `Nothing needs doing unless that is too fast: then \`pcs resource update ${id} attempts=5 dampen=5s\` sends more packets and waits longer before a change has an effect. Without \`--manage-services\` the script itself is run, with its own times.`,
+      reason: `${id} pings the host every second with three packets, and one answer is enough. Its settings make it notice a failure within about 2 to 4 seconds. interval, timeout, rise and fall are not used.`,
+      wayOut: `No action is needed unless that is too fast. In that case, \`pcs resource update ${id} attempts=5 dampen=5s\` sends more packets and waits longer before a change takes effect. Without \`--manage-services\`, the script itself runs with its own timing.`,
     };
     return {
       ...differs,
@@ -268,7 +268,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
         weight: scoreUnlessOwn('track_script'),
         user: notNeeded('The agent runs as root, as all resource agents do.'),
         init_fail: notNeeded(
-          'Until the first ping has a result, the node does not take the group from another one.',
+          'Until the first ping has a result, the node does not take the resource group from another node.',
         ),
       },
       rest: differs,
@@ -382,12 +382,12 @@ function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
   const { score, when } = conditionOf(effect);
   const isBanned = score === '-INFINITY' && when === 'down';
   const counts = isBanned
-    ? `which keeps ${id} away from ${node}`
+    ? `which bans ${id} from ${node}`
     : when === 'up'
       ? 'so it has no effect'
-      : `which the score of ${id} on ${node} includes`;
-  const reason = `The session is never opened and always down, ${counts}.`;
-  const origin = createOrigin('track-bfd', 'exact', `the BFD session ${name} is never up there`, from);
+      : `and the score of ${id} on ${node} takes that into account`;
+  const reason = `Keepalived never opens this session. It is always down, ${counts}.`;
+  const origin = createOrigin('track-bfd', 'exact', `the BFD session ${name} is never up on this node`, from);
   return {
     constraints: isBanned
       ? [{ kind: 'avoids', id: locationId(id, node, score), resource: id, node, origin }]
@@ -400,7 +400,7 @@ function noticedLater({ name, session, directive }: Partial<BfdInstance> = {}): 
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
-    detail: `The session noticed a failure after ${detectionMs(session)} ms; by its settings the ping notices it within about 2 to 4 seconds, and does not test whether the neighbour forwards packets.`,
+    detail: `The BFD session noticed a failure after ${detectionMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
     at: directive?.directive.span,
     help: 'if that is too slow, run a BFD daemon such as that of FRR, and track a vrrp_script that queries it',
   });
@@ -415,7 +415,7 @@ const name = 'first-report';
 export const firstReport: Rule<PlacementContext> = {
   name,
   sentence:
-    'until all its checks have reported, a node that has just started does not take a group from another node',
+    'until all its checks have reported, a node that has just started does not take a resource group from another node',
   apply({ checks, services, constraints, groups }) {
     const agents = [...Object.values(checks), services.pings].flat().flatMap(({ variants }) => variants);
     const kept = new Set(
@@ -438,7 +438,7 @@ export const firstReport: Rule<PlacementContext> = {
         .slice(0, isAlike ? 1 : undefined)
         .filter((onNode) => onNode.attributes.length > 0);
       const constraints = reporting.map(({ node, attributes }): Constraint => {
-        const why = `until all checks have reported, ${isAlike ? 'a node' : node} does not take the group from another one`;
+        const why = `until all checks have reported, ${isAlike ? 'a node' : node} does not take the group from another node`;
         return {
           kind: 'unreported',
           id: `${group.id}-unreported${isAlike ? '' : `-${node}`}`,
