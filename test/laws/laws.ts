@@ -101,7 +101,7 @@ function missingPlaces(plan: Plan, sources: Translation['sources']): Place[] {
 function isUnnamed({ path, fate, rule, reason }: Plan['fates'][number]): boolean {
   const keywords = keywordsOf(path);
   if (!keywords || rule === 'reader' || fate === 'ignored' || fate === 'unknown') return false;
-  return !listPossibleOutcomes(keywords).includes(fate) && !reason.startsWith('This cannot be written');
+  return !listPossibleOutcomes(keywords).includes(fate) && !reason.startsWith('This line cannot be written');
 }
 
 function isExplained({ fate, reason, rule, wayOut }: Plan['fates'][number]): boolean {

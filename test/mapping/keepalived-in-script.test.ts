@@ -43,7 +43,7 @@ it.each([0, -2])(
     expect(found).toMatchObject({ code: 'KP382', help: expect.stringMatching(/exit 1.*nopreempt/) });
     expect(found?.notes[0]?.at).toMatchObject({ file: 'n1/etc/keepalived/chk.sh', line: 1 });
     expect(translation.plan?.manualSteps.map(({ instruction }) => instruction).join()).toContain(
-      'this failover of VI_1 would be gone',
+      'this failover of VI_1 would no longer happen',
     );
 
     const subject = subjectOf(translation);

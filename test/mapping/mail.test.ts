@@ -45,11 +45,11 @@ describe('recipients of mail', () => {
   );
 
   it.each([
-    ["o'brien@x.com", 'pcs fails at an apostrophe'],
+    ["o'brien@x.com", 'pcs cannot handle an apostrophe'],
     ['"kä&se@x.com"', 'Pacemaker’s tools would change it'],
-    ['"Ops Team <ops@x.com>"', 'not one plain address'],
-    ['a@x.com,b@x.com', 'not one plain address'],
-    ['käse@x.com', 'not one plain address'],
+    ['"Ops Team <ops@x.com>"', 'not a single plain address'],
+    ['a@x.com,b@x.com', 'not a single plain address'],
+    ['käse@x.com', 'not a single plain address'],
   ])('are left out for what is so: %s', (address, why) => {
     const { plan } = translated({ to: [address] }, { to: [address] });
     const { diagnostics } = translateNodes({ n1: node({ to: [address] }), n2: node() });
@@ -122,7 +122,7 @@ it('sends none about an instance without addresses, and says so', () => {
 
 it.each([
   ['smtp_alert false', 'smtp_alert true', ['ops@x.com'], 'Every instance has smtp_alert off'],
-  ['smtp_alert false', '', ['ops@x.com'], 'No instance asks for mail'],
+  ['smtp_alert false', '', ['ops@x.com'], 'No instance has smtp_alert'],
   ['smtp_alert', '', [], 'has no recipient'],
 ])('is not sent with %s in the instance and "%s" before: %j', (alert, globals, to, reason) => {
   const { plan } = translated({ alert, globals, to }, { alert, globals, to });

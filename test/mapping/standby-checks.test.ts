@@ -233,7 +233,7 @@ it.each([
   ['script /opt/check_haproxy.sh\nweight -60', 'haproxy'],
 ])('a guess reads as a guess in MIGRATION.md: %s', (check, unit) => {
   expect(reportOf(translated({ check, notify: twinsOf(unit) }))).toContain(
-    `, if chk needs ${unit}.** That it does is a guess`,
+    `, if chk needs ${unit}.** kp2pcm guesses this dependency`,
   );
 });
 

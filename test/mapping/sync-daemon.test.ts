@@ -56,7 +56,7 @@ describe('the sync daemon of IPVS', () => {
     expect(steps).toEqual([]);
     const notes = said.filter(({ code }) => code === 'KP392' || code === 'KP312');
     expect(notes.map(({ code, help }) => [code, help])).toEqual([
-      ['KP392', 'delete the line, on every node that has it'],
+      ['KP392', 'delete the line on every node that has it'],
     ]);
     expect(notes[0]?.detail).toContain('run sender and receiver on n1 and n2 at the same time');
   });
