@@ -109,7 +109,9 @@ describe('a service of kp2pcm.yaml', () => {
     const input = inputOf(([priority]) => script + vrrpInstance({ priority, lines: tracks('chk') }));
     const made = translated(input, 'services:\n  web:\n    agent: systemd:haproxy\n    follows: VI_1\n');
     expect(codes(made)).toEqual(['KP356']);
-    expect(made.diagnostics.find(({ code }) => code === 'KP356')?.detail).toContain('Neither can therefore move');
+    expect(made.diagnostics.find(({ code }) => code === 'KP356')?.detail).toContain(
+      'Neither can therefore move',
+    );
   });
 
   it('is refused where two instances wait for each other’s services', () => {
@@ -137,7 +139,10 @@ describe('a service of kp2pcm.yaml', () => {
     const { plan, diagnostics } = translate({ ...inputOf(synced), options: { companion } });
     expect(plan).toBeUndefined();
     expect(diagnostics.filter(({ code }) => code === 'KP445')).toMatchObject([
-      { summary: 'VI_2 needs this service with score 30, but VI_1, which moves with it, needs it with score 20' },
+      {
+        summary:
+          'VI_2 needs this service with score 30, but VI_1, which moves with it, needs it with score 20',
+      },
     ]);
   });
 

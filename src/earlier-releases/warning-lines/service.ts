@@ -2,16 +2,44 @@ import type { Rewording } from './rewording.ts';
 
 /** The reworded warnings about services, checks, notify scripts and load balancers. */
 export const serviceRewordings: readonly Rewording[] = [
-  { code: 'KP342', now: 'ldirectord does not run this check', earlier: 'ldirectord does not make this check' },
+  {
+    code: 'KP342',
+    now: 'ldirectord does not run this check',
+    earlier: 'ldirectord does not make this check',
+  },
   { code: 'KP342', now: 'it runs only one check per server', earlier: 'it makes one check of each server' },
-  { code: 'KP342', now: 'queries all servers for the DNS name of the first check', earlier: 'asks all servers for the first name' },
-  { code: 'KP342', now: 'retries at its normal check interval, as many times as retry specifies', earlier: 'tries again after its interval between checks, as often as retry says' },
-  { code: 'KP342', now: 'so the command runs only for services with an address', earlier: 'so that it runs for addresses only' },
+  {
+    code: 'KP342',
+    now: 'queries all servers for the DNS name of the first check',
+    earlier: 'asks all servers for the first name',
+  },
+  {
+    code: 'KP342',
+    now: 'retries at its normal check interval, as many times as retry specifies',
+    earlier: 'tries again after its interval between checks, as often as retry says',
+  },
+  {
+    code: 'KP342',
+    now: 'so the command runs only for services with an address',
+    earlier: 'so that it runs for addresses only',
+  },
   { code: 'KP342', now: 'a single inhibit_on_failure setting', earlier: 'one such setting' },
-  { code: 'KP356', now: ' seems to test {service} on every node, but that service runs', earlier: ' seems to ask on every node for {service}, which runs' },
-  { code: 'KP356', now: ' tests {service} on every node, but that service runs', earlier: ' asks on every node for {service}, which runs' },
+  {
+    code: 'KP356',
+    now: ' seems to test {service} on every node, but that service runs',
+    earlier: ' seems to ask on every node for {service}, which runs',
+  },
+  {
+    code: 'KP356',
+    now: ' tests {service} on every node, but that service runs',
+    earlier: ' asks on every node for {service}, which runs',
+  },
   { code: 'KP358', now: 'the VIPs of', earlier: 'the addresses of' },
   { code: 'KP382', now: 'to give up the VIPs', earlier: 'to give up the addresses' },
   { code: 'KP384', now: 'to give up the VIPs', earlier: 'to give up the addresses' },
-  { code: 'KP388', now: 'without fencing, {resource} can be promoted on two nodes, and data can be lost', earlier: 'without fencing {resource} can be promoted on two nodes, and data be lost' },
+  {
+    code: 'KP388',
+    now: 'without fencing, {resource} can be promoted on two nodes, and data can be lost',
+    earlier: 'without fencing {resource} can be promoted on two nodes, and data be lost',
+  },
 ];

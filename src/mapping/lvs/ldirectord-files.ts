@@ -203,7 +203,10 @@ function serverCheck(server: VirtualServer, losses: Losses) {
     const name = oneForAll(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
-      ({ directive }) => losses.lines(directive, { name: 'ldirectord queries all servers for the DNS name of the first check' }),
+      ({ directive }) =>
+        losses.lines(directive, {
+          name: 'ldirectord queries all servers for the DNS name of the first check',
+        }),
     );
     return {
       settings: {
@@ -246,8 +249,7 @@ function dropOthers(
   losses: Losses,
 ): void {
   for (const checker of realServers.flatMap(({ checkers }) => checkers))
-    if (!kept.includes(checker))
-      losses.drop(checker.directive, `ldirectord does not run this check: ${why}`);
+    if (!kept.includes(checker)) losses.drop(checker.directive, `ldirectord does not run this check: ${why}`);
 }
 
 /** Where the servers share no check that ldirectord knows. */

@@ -102,7 +102,8 @@ function onNode(configuration: NodeConfiguration): Contribution {
         ? [
             report(pacemakerFindings.lostOnLdirectord, {
               summary: 'ldirectord sends no client certificate in a check',
-              detail: 'A server that requires a client certificate fails the check, and is removed from the service.',
+              detail:
+                'A server that requires a client certificate fails the check, and is removed from the service.',
               at: sslClient.directive.directive.span,
               help: 'check such servers with a command (MISC_CHECK), or translate without --lvs ldirectord',
             }),
@@ -161,7 +162,8 @@ function wayOutOf({ keywords }: BoundDirective): string {
 /** The files with which SSL_GET checks identify themselves. */
 function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkBound(childrenNamed({ children: directives }, 'SSL'))];
-  if (!usesTls) return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
+  if (!usesTls)
+    return assignOutcome(lines, 'not-needed', 'This setting is only for SSL_GET checks, and there are none.');
   return assignOutcome(
     lines,
     'manual',

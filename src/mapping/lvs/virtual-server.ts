@@ -245,7 +245,8 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
     outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),
   });
-  if (file?.kept.has(directive)) return outcomes('exact', 'unchanged. The health checker runs both the sending and the receiving thread.');
+  if (file?.kept.has(directive))
+    return outcomes('exact', 'unchanged. The health checker runs both the sending and the receiving thread.');
   if (file?.rewritten === directive)
     return outcomes(
       'equivalent',

@@ -249,11 +249,13 @@ const noGroup = {
   fate: 'manual',
   reason:
     'The alert recognises a failover by the VIPs. This instance or sync group has no VIP of its own, so no mail is sent about it.',
-  wayOut: 'No action is needed unless you want these mails. In that case, let your monitoring report the failovers.',
+  wayOut:
+    'No action is needed unless you want these mails. In that case, let your monitoring report the failovers.',
 } as const;
 const noRecipient = {
   fate: 'manual',
-  reason: 'This node sends no mail, because none of its recipients is a plain address that the alert can use.',
+  reason:
+    'This node sends no mail, because none of its recipients is a plain address that the alert can use.',
   wayOut:
     'Write only plain addresses in notification_email, or use an address of plain ASCII letters that forwards to the recipients. Then translate again.',
 } as const;
@@ -320,7 +322,10 @@ function settingOutcome(
         'This setting differs between the nodes, and the alert “mail” cannot identify this node because its name is assumed. The alert uses the setting of another node, or the node name as router_id.',
       wayOut: 'Give the node name together with its file, as in `lb1=lb1.conf`, and translate again.',
     };
-  return { fate: 'equivalent', reason: 'The alert “mail” uses this setting, and each node keeps its own value. See smtp_alert.' };
+  return {
+    fate: 'equivalent',
+    reason: 'The alert “mail” uses this setting, and each node keeps its own value. See smtp_alert.',
+  };
 }
 
 /** The mail settings of a node whose instances send none. */
@@ -353,7 +358,8 @@ function withoutGroup(configuration: NodeConfiguration, followed: ReadonlySet<Bo
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {
         summary: `no mail is sent about '${owner}'`,
-        detail: 'The alert recognises a failover by the VIPs, and this instance or sync group has no VIP of its own.',
+        detail:
+          'The alert recognises a failover by the VIPs, and this instance or sync group has no VIP of its own.',
         at: directive.directive.span,
         help: 'let your monitoring report its failovers',
       }),

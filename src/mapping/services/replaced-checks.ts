@@ -139,7 +139,9 @@ function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diag
     detail: `needed-by sets the score for ${groups.map(({ group }) => group.source.name).join(', ')}, so the check has no effect there.${differences.join('')}`,
     at: definitions[0]?.directive.span,
     help:
-      differences.length > 0 ? 'to keep the weights of keepalived.conf, write them under needed-by' : undefined,
+      differences.length > 0
+        ? 'to keep the weights of keepalived.conf, write them under needed-by'
+        : undefined,
   });
 }
 
@@ -268,7 +270,8 @@ function waitingForEachOther(distant: readonly AskedService[]): Diagnostic[] {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary: `${names.join(' and ')} wait for each other’s services`,
-      detail: 'Each instance tracks a service that runs only together with another of these instances, so none would start.',
+      detail:
+        'Each instance tracks a service that runs only together with another of these instances, so none would start.',
       at: circle[0]?.at,
       notes: circle
         .slice(1)

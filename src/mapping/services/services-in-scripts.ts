@@ -126,7 +126,9 @@ function leftToService({ script, call, service: { name }, group }: CalledService
 
 function stillRun({ script, call, service: { name, place }, group }: CalledService): Diagnostic {
   const where =
-    place.kind === 'clone' ? 'on every node' : `only on the node that holds the VIPs of ${place.instance.value}`;
+    place.kind === 'clone'
+      ? 'on every node'
+      : `only on the node that holds the VIPs of ${place.instance.value}`;
   return report(pacemakerFindings.scriptAgainstService, {
     summary: `a notify script of ${group.source.name} ${call.verb}s ${call.unit}, which the cluster runs as ${name.value}`,
     detail: `According to kp2pcm.yaml, the service runs ${where}. The script still runs, and the cluster either treats its effect as a failure or reverts it.`,
@@ -296,7 +298,8 @@ const starting: Meaning = {
 const asking: Meaning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
-  effect: 'The check tests whether Keepalived is running. With weight 0, no node can hold the VIPs once it fails.',
+  effect:
+    'The check tests whether Keepalived is running. With weight 0, no node can hold the VIPs once it fails.',
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
@@ -344,7 +347,10 @@ function checkMeans(
   );
   const weight = weights.find((candidate) => candidate !== 0);
   if (weight !== undefined)
-    return { ...lost, effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.` };
+    return {
+      ...lost,
+      effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
+    };
   // A node that is stopped stays away, and so do the addresses where no node takes them back.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {

@@ -129,7 +129,9 @@ function tell(
     : `The migration fixes this: the cluster runs ${unit} together with the VIPs, and does not use the check.`;
   return report(pacemakerFindings.checkOfStopped, {
     summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
-    detail: isGuess ? `kp2pcm guesses this dependency from the name and the command of the check. ${detail}` : detail,
+    detail: isGuess
+      ? `kp2pcm guesses this dependency from the name and the command of the check. ${detail}`
+      : detail,
     after: migrated,
     at: by[0],
     notes: [

@@ -83,7 +83,9 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
       fall: exact(`This becomes a parameter of ${id}.`),
       weight: exact(scoreUnlessOwn('track_script')),
       user: exact(`${id} runs the command as this user.`),
-      init_fail: notNeeded('This setting has no effect in Keepalived 2. The first result decides, as in the cluster.'),
+      init_fail: notNeeded(
+        'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
+      ),
     },
   }),
 };
@@ -194,7 +196,9 @@ function pinging(host: string, source: string | undefined, attribute: string, wh
   };
 }
 
-const isDown = exact('Keepalived never opens this session, so it is always down. The scores take that into account.');
+const isDown = exact(
+  'Keepalived never opens this session, so it is always down. The scores take that into account.',
+);
 
 const sessions: CheckKind<BfdInstance> = {
   rule: 'track-bfd',
