@@ -71,7 +71,7 @@ describe('a service of kp2pcm.yaml', () => {
       clone('[VI_1, VI_2]'),
     );
     const [said] = made.diagnostics.filter(({ code }) => code === 'KP354');
-    expect(said?.detail).toContain('For VI_1 kp2pcm.yaml has INFINITY, and the configuration 20.');
+    expect(said?.detail).toContain('For VI_1, kp2pcm.yaml has INFINITY, but keepalived.conf has 20.');
     const entry = made.plan.fates.filter(
       ({ rule, path }) => rule === 'covered-check' && /track_script/.test(path),
     );

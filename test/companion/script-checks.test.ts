@@ -60,7 +60,7 @@ describe('a check with a script file', () => {
   it('must have the name of a tracked vrrp_script in kp2pcm.yaml', () => {
     const companion = companionOf('checks: { chk2: { service: nginx } }');
     const { diagnostics } = translate(pairWith(nginxScript, undefined, { companion }));
-    expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'there is chk' }]);
+    expect(diagnostics.filter(({ code }) => code === 'KP439')).toMatchObject([{ help: 'known names: chk' }]);
   });
 
   it.each(['keepalived', 'keepalived.service', '-x', 'a b'])('cannot stand for the unit %s', (unit) => {

@@ -145,8 +145,8 @@ describe('the addresses of Corosync’s links', () => {
   });
 
   it.each([
-    ['KP446', '10.0.0.1', '10.0.0.1', '10.0.0.1 is an address of lb1 already'],
-    ['KP446', 'fd00::1', 'FD00:0::1', 'FD00:0::1 is an address of lb1 already'],
+    ['KP446', '10.0.0.1', '10.0.0.1', '10.0.0.1 is already an address of lb1'],
+    ['KP446', 'fd00::1', 'FD00:0::1', 'FD00:0::1 is already an address of lb1'],
     ['KP446', '10.0.0.1', 'fd00::2', 'are not both IPv4 or both IPv6'],
     [
       'KP446',

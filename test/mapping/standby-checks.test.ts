@@ -197,7 +197,7 @@ it.each([
   (check) => {
     const translation = translated({ check, notify: twins }, { manageServices });
     expect(agentsOf(translation)?.filter((agent) => agent.startsWith('systemd:'))).toEqual([]);
-    expect(translation.diagnostics.find(({ code }) => code === 'KP328')?.detail).toMatch(/^chk can forbid/);
+    expect(translation.diagnostics.find(({ code }) => code === 'KP328')?.detail).toMatch(/^chk can ban/);
     expect(reportOf(translated({ check, notify: twins }))).not.toContain('systemd:haproxy in');
   },
 );

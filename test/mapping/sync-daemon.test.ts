@@ -58,7 +58,7 @@ describe('the sync daemon of IPVS', () => {
     expect(notes.map(({ code, help }) => [code, help])).toEqual([
       ['KP392', 'delete the line on every node that has it'],
     ]);
-    expect(notes[0]?.detail).toContain('run sender and receiver on n1 and n2 at the same time');
+    expect(notes[0]?.detail).toContain('run both the sender and the receiver on n1 and n2');
   });
 
   it('is a manual step with all its options', () => {

@@ -125,8 +125,8 @@ function tell(
   const { unit, by, isGuess } = stopped;
   const [entry, definition = entry] = object.from;
   const migrated = remains
-    ? `The migration does not change this: the notify script still stops ${unit}, and the check still counts.`
-    : `The migration fixes this: the cluster runs ${unit} together with the VIPs, and does not use the check.`;
+    ? `After the migration, the problem remains: the notify script still stops ${unit}, and the check still counts.`
+    : `After the migration, the problem is gone: the cluster runs ${unit} together with the VIPs, and does not use the check.`;
   return report(pacemakerFindings.checkOfStopped, {
     summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
     detail: isGuess

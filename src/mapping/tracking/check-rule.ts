@@ -60,9 +60,9 @@ export function assignEntryLineOutcomes(
   words: FateInWords,
 ): RuleOutcome[] {
   const { partial } = trackingOf(source);
-  const reason = `${words.reason} It applies to the whole group; Keepalived moves the group only to a node that wins for every member. ${partialExample}`;
+  const reason = `${words.reason} This applies to the whole resource group, whereas Keepalived moves a sync group only to a node that wins for every member. ${partialExample}`;
   const own = words.wayOut === undefined ? '' : `${words.wayOut} `;
-  const wayOut = `${own}Track it in every instance of the sync group, so that Keepalived would move too; or remove the entry if the addresses should stay. Then translate again.`;
+  const wayOut = `${own}Add the entry to every instance of the sync group, so that Keepalived would move the VIPs too. Or remove the entry if the VIPs should stay. Then translate again.`;
   return from.flatMap((line) =>
     attachOutcome([line], partial.has(line) ? { fate: 'approximate', reason, wayOut } : words),
   );
@@ -79,11 +79,11 @@ function assignEntryOutcomes(
   const blocks = isPart ? [] : holders.flatMap((holder) => childrenNamed(holder.directive, `track_${kind}`));
   const what = kind === 'interface' ? ` on the link's state` : '';
   return [
-    ...assignOutcome(blocks, fidelity, `Its entries are location rules of ${id}${what}.`),
+    ...assignOutcome(blocks, fidelity, `The entries of this block become location rules of ${id}${what}.`),
     ...trackingOf(source).effects.flatMap((effect) => {
       const check = effect.kind === kind && !effect.isNeverUp && checks.get(checkKeyOf(effect))?.check;
       if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
-      const rule = `${states ? 'Location rule' : 'Score'} of ${id}: ${effectInWords(effect, states)}.`;
+      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${effectInWords(effect, states)}.`;
       return assignEntryLineOutcomes(effect, group, {
         fate: fidelity,
         reason: entryReason?.(effect, id) ?? rule,
@@ -117,7 +117,7 @@ function assignOutcomesToDefinitions(
         return assignDefinitionOutcomes(directive, kind.unwatched);
       const object = `${kind.kind} ${name}`;
       if (kind.isPart || services.gone.has(object) || checked.has(object)) return [];
-      const reason = 'No instance with addresses tracks it, so it has no effect.';
+      const reason = 'No instance with VIPs tracks this check, so it has no effect.';
       return assignOutcome([directive, ...directive.children], 'not-needed', reason);
     });
   });
@@ -144,10 +144,10 @@ function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definiti
     if (!first || !second) return [];
     return report(pacemakerFindings.checkDiffers, {
       summary: `${keyword} ${name} differs between ${first.nodes[0]} and ${second.nodes[0]}`,
-      detail: 'Each node keeps its own.',
+      detail: 'Each node keeps its own definition.',
       at: first.directives[0]?.directive.span,
       notes: second.directives.slice(0, 1).map(({ directive }) => ({
-        text: `${second.nodes[0]} has it here`,
+        text: `${second.nodes[0]} defines it here`,
         at: directive.span,
       })),
       help: 'if they are meant to be one check, make them the same on all nodes',
@@ -156,9 +156,9 @@ function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definiti
 }
 
 function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
-  if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is other than 0'}`;
+  if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is not 0'}`;
   if (!states)
-    return `score changed by the value of ${name} times ${reverse ? -weight : weight}; cannot run where that is -254 or less`;
+    return `the value of ${name} times ${reverse ? -weight : weight} is added to the score; cannot run where that product is -254 or less`;
   const { score, when } = conditionOf({ weight, reverse });
   const state = `where ${name} ${states[when][2]}`;
   if (score === '-INFINITY') return `cannot run ${state}`;
@@ -247,7 +247,7 @@ function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, c
     cluster,
     (node) =>
       noun
-        ? `${node} does not define the ${noun} ${name} like this`
+        ? `${node} does not define the ${noun} ${name} in this way`
         : `nothing on ${node} depends on ${name}`,
   );
 }

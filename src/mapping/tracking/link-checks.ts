@@ -13,13 +13,13 @@ const linkIntervalS = 3;
 const common: Omit<CheckKind<Definition>, 'agent'> = {
   rule: 'track-interface',
   sentence:
-    'a tracked interface, the instance’s own included, becomes a clone of ocf:heartbeat:ethmonitor and a location rule; in the fast profile the kernel reports the link to an agent of kp2pcm',
+    'a tracked interface, including the instance’s own, becomes a clone of ocf:heartbeat:ethmonitor and a location rule; in the fast profile, the kernel reports link changes to an agent of kp2pcm instead',
   kind: 'interface',
   checksIn: ({ checks }) => checks.links,
   definedIn: (_, tracked) => tracked.map((name) => ({ name })),
   runsWhereTracked: true,
   entryReason: ({ name, isOwn, weight }, group) =>
-    `A clone monitors ${name}; a location rule of ${group} uses the result${isOwn && weight > 0 ? '; its weight is part of the node’s score' : ''}.`,
+    `A clone monitors ${name}, and a location rule of ${group} uses the result${isOwn && weight > 0 ? '. The weight is part of the node’s score' : ''}.`,
 };
 
 /** The two agents give 0 and 1 opposite meanings. They need different attributes, or a conversion would stop the VIPs. */
@@ -32,7 +32,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
       // By default the agent also sends ARP requests, and retries for 40 s before it reports a link as down.
       attributes: { interface: name, name: attribute, link_status_only: 'true', repeat_count: '1' },
       operations: `${linkIntervalS}s`,
-      does: `monitors the link of ${name} and sets ${attribute}: 1 up, 0 down`,
+      does: `monitors the link of ${name} and sets ${attribute} to 1 if it is up and 0 if it is down`,
     }),
     states: { up: ['eq', '1', 'has a link'], down: ['eq', '0', 'has no link'] },
   },
@@ -44,7 +44,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
       // The watcher calls the agent at each change. The monitor replaces a watcher that hangs.
       operations: '30s',
       meta: retriedAfterFailure,
-      does: `monitors the link of ${name} and sets ${attribute}: 0 up, 1 down`,
+      does: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
     }),
     states: { up: ['eq', '0', 'has a link'], down: ['eq', '1', 'has no link'] },
   },
