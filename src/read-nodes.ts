@@ -1,19 +1,22 @@
 import { parse } from '../grammar/parse.ts';
 import { doubtfulIncludes, missingIncludes, readerFindings } from '../grammar/reader/findings.ts';
-import { inOwnTree } from '../grammar/reader/paths.ts';
+import { resolveInNodeTree } from '../grammar/reader/paths.ts';
 import { type NodeText, readNode } from '../grammar/reader/read-node.ts';
 import { type Diagnostic, findingsPerStage, report, sortDiagnostics } from '../grammar/source/diagnostic.ts';
 import type { FileTree } from '../grammar/source/file-tree.ts';
 import { defaultRelease } from '../grammar/source/release.ts';
-import { notAConfiguration } from './keepalived/mistakes/foreign-text.ts';
+import { detectTemplateOrPastedText } from './keepalived/mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './keepalived/node-configuration.ts';
 import { hasCommandPassword } from './keepalived/secrets.ts';
 import { guessScriptServices } from './keepalived/services/script-services.ts';
-import { stoppedChecks } from './keepalived/services/stopped-checks.ts';
+import { findChecksStoppedByNotify } from './keepalived/services/stopped-checks.ts';
 import { readStorage } from './keepalived/services/storage-commands.ts';
-import { actingScripts, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
+import { findScriptsActingOnKeepalived, type ReadScript } from './keepalived/tracking/keepalived-calls.ts';
 import { understand } from './keepalived/understand.ts';
-import { conditionsWithoutNode, withoutSuperseded } from './keepalived/words/one-mistake-one-message.ts';
+import {
+  mergeRedundantMessages,
+  reportUnmatchedConditions,
+} from './keepalived/words/one-mistake-one-message.ts';
 import { maskSources } from './shown-source.ts';
 import type { NodeInput, TranslateInput } from './translation.ts';
 
@@ -31,7 +34,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
     const hasMessage = (codes: ReadonlySet<string>) =>
       reading.diagnostics.some(({ code }) => codes.has(code));
-    const other = notAConfiguration(text, named ? name : 'NODE', !hasMessage(doubtfulIncludes));
+    const other = detectTemplateOrPastedText(text, named ? name : 'NODE', !hasMessage(doubtfulIncludes));
     if (other) return { name, path, text, unread: [other], diagnostics: [] };
     const ast = parse(text.logical);
     const file = path === '-' ? '<stdin>' : path;
@@ -45,8 +48,8 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     const read = createScriptReader(node, files);
     const configuration: NodeConfiguration = {
       ...value,
-      actingScripts: actingScripts(value, read),
-      stoppedChecks: stoppedChecks(value, read),
+      actingScripts: findScriptsActingOnKeepalived(value, read),
+      stoppedChecks: findChecksStoppedByNotify(value, read),
       scriptServices: guessScriptServices(value, read),
       storage: readStorage(value, read),
     };
@@ -69,7 +72,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     diagnostics: [
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
-      ...conditionsWithoutNode(
+      ...reportUnmatchedConditions(
         nodes.map(({ name }) => name),
         readerLines.flat(),
       ),
@@ -88,7 +91,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
 function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTree): ReadScript {
   return (script) => {
     if (absoluteIncludes === 'this-machine') return undefined;
-    const name = absoluteIncludes === 'own-tree' ? inOwnTree(path, script) : script;
+    const name = absoluteIncludes === 'own-tree' ? resolveInNodeTree(path, script) : script;
     const content = readIfPossible(files, name);
     return content?.kind === 'text' && content.link === undefined ? { name, text: content.text } : undefined;
   };
@@ -145,6 +148,6 @@ function dropSuggestionWithPassword(diagnostic: Diagnostic): Diagnostic {
 
 /** Sorts messages by source position. Drops duplicates, and messages that a more specific one supersedes. */
 export function sortAndDeduplicate(diagnostics: readonly Diagnostic[]): Diagnostic[] {
-  const sorted = withoutSuperseded(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
+  const sorted = mergeRedundantMessages(sortDiagnostics(diagnostics)).map(dropSuggestionWithPassword);
   return [...new Map(sorted.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }

@@ -12,7 +12,7 @@ import { createLineCursor, type FileCursor, reportUnsupportedSyntax, supportsSyn
 import { checkFileContent } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
-import { directoryOf, inOwnTree, resolvePath } from './paths.ts';
+import { directoryOf, resolveInNodeTree, resolvePath } from './paths.ts';
 
 const reasons: Record<Unreadable, string> = {
   missing: 'does not exist',
@@ -118,7 +118,7 @@ export function openInclude(request: IncludeRequest): Reported<readonly FileCurs
   const { at, files, open, release } = request;
   const [, keyword = 'include', pattern = ''] = includeLine.exec(request.text) ?? [];
   const isOwn = request.absoluteIncludes === 'own-tree' && pattern.startsWith('/');
-  const path = isOwn ? inOwnTree(request.path, pattern) : resolvePath(request.directory, pattern);
+  const path = isOwn ? resolveInNodeTree(request.path, pattern) : resolvePath(request.directory, pattern);
   const isElsewhere = request.absoluteIncludes === 'this-machine' && pattern.startsWith('/');
   const wildcard = /[*?[{]/.test(pattern);
   // Before 1.3.8, braces are ordinary characters in an include pattern.
@@ -250,7 +250,7 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
     const lines = content.kind === 'text' ? content.text.split('\n').map((line) => line.trim()) : [];
     return lines.filter(isInclude).flatMap((line) => {
       const pattern = line.replace(/^\S+\s+/, '');
-      const inside = pattern.startsWith('/') ? files.match(inOwnTree(path, pattern)) : [];
+      const inside = pattern.startsWith('/') ? files.match(resolveInNodeTree(path, pattern)) : [];
       return [...inside, ...files.match(resolvePath(directoryOf(path), pattern))];
     });
   });

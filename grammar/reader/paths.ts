@@ -38,7 +38,7 @@ export function resolveDirectoryOnHost(mainPath: string, path: string): string {
  * Maps an absolute path on a node to the path in the local copy of the node's files. The directory of the main file
  * stands for /etc/keepalived.
  */
-export function inOwnTree(mainPath: string, absolute: string): string {
+export function resolveInNodeTree(mainPath: string, absolute: string): string {
   const parts = splitPath(resolvePath('/', absolute).slice(1));
   const shared = parts[0] !== 'etc' ? 0 : parts[1] !== 'keepalived' ? 1 : 2;
   return resolvePath(

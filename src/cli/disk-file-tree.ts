@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { globPaths } from '../../grammar/reader/glob.ts';
-import { inOwnTree } from '../../grammar/reader/paths.ts';
+import { resolveInNodeTree } from '../../grammar/reader/paths.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
 import { decodeText, type FileContent, type FileTree } from '../../grammar/source/file-tree.ts';
 import { ifReadable } from './if-readable.ts';
@@ -55,7 +55,7 @@ export function createLinkResolver(
         const isLost = node?.top !== '/' && links < mostLinks && !existsSync(near.path);
         return isLost ? { link: target, ...near } : near;
       }
-      const place = node && inOwnTree(`${node.directory}/keepalived.conf`, target);
+      const place = node && resolveInNodeTree(`${node.directory}/keepalived.conf`, target);
       const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
       const own = inTree === undefined ? undefined : resolveLinks(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;

@@ -1,6 +1,6 @@
 import { type Diagnostic, type Note, placeKey, report, type Span } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
-import { comparesAddresses, ownersGiveWay, startsAsMaster } from '../keepalived/election.ts';
+import { comparesAdvertAddresses, ownerYieldsToOtherOwner, startsAsMaster } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
 import type { NodeConfiguration, TrackLists, VrrpInstance } from '../keepalived/node-configuration.ts';
 import {
@@ -461,14 +461,16 @@ function reportDifferentVipLists(
   });
   const counts = excluded
     ? 'Adverts do not contain excluded VIPs, so each node uses its own list.'
-    : comparesAddresses(release)
+    : comparesAdvertAddresses(release)
       ? 'A node ignores adverts whose VIPs differ from its own, so both nodes become master (split brain).'
       : 'One node is master, and holds only the VIPs in its own list.';
   return report(clusterFindings.addressesDiffer, {
     summary: `${name} has different ${excluded ? 'excluded VIPs' : 'VIPs'} on its nodes: ${lacks.join('; ')}`,
     detail: `${counts} Pacemaker runs the VIPs of all lists.`,
     after:
-      !excluded && comparesAddresses(release) ? 'After the migration, only one node holds them.' : undefined,
+      !excluded && comparesAdvertAddresses(release)
+        ? 'After the migration, only one node holds them.'
+        : undefined,
     at: shown.first.from.directive.span,
     notes: shown.without.map((member) => ({
       text: `the VIPs of ${member.node} are listed here`,
@@ -541,7 +543,7 @@ function reportEqualPriorities(
 function describeTakeoverAtStart(equal: readonly Member[], release: Release, { hasWeight }: Ranking): string {
   const isOwner = equal.some(({ configured }) => configured.priority.value === ownerPriority);
   if (equal.some(({ configured }) => startsAsMaster(configured, release))) {
-    const from = ownersGiveWay(release) ? 'the other node' : 'a node with a lower source address';
+    const from = ownerYieldsToOtherOwner(release) ? 'the other node' : 'a node with a lower source address';
     return `With ${isOwner ? 'priority 255 and ' : ''}state MASTER, a node on which Keepalived starts takes over the VIPs from ${from}. Pacemaker leaves them on the active node`;
   }
   const until = !isOwner && equal.some(hasWeight) ? ' until a weight changes a priority' : '';

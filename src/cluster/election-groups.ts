@@ -5,12 +5,12 @@ import {
   after,
   type Conditions,
   type Contender,
-  comparesAddresses,
+  comparesAdvertAddresses,
   countedObjects,
   type ElectionGroup,
   type ElectionMember,
   masterDownMs,
-  ownersGiveWay,
+  ownerYieldsToOtherOwner,
   settle,
   startsAsMaster,
   type TrackedKind,
@@ -179,13 +179,13 @@ function buildElectionMember(
     priority: priority.value,
     preempts: preempts.value,
     ...(startsAsMaster(vrrp, release) && { takesAtStart: true }),
-    ...(priority.value === ownerPriority && ownersGiveWay(release) && { givesWayToOwner: true }),
+    ...(priority.value === ownerPriority && ownerYieldsToOtherOwner(release) && { givesWayToOwner: true }),
     preemptDelayMs: vrrp.preemptDelayMs.value,
     version: vrrp.version.value,
     advertIntervalMs: advertIntervalMs.value,
     downTimerAdverts: vrrp.downTimerAdverts.value,
     virtualRouterId: virtualRouterId.value,
-    advertised: (comparesAddresses(release) ? vrrp.addresses : [])
+    advertised: (comparesAdvertAddresses(release) ? vrrp.addresses : [])
       .filter(({ excluded }) => !excluded)
       .map(({ address }) => addressKey(address))
       .sort(),

@@ -1,7 +1,7 @@
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import { isUnassignable } from '../keepalived/instances/virtual-address.ts';
-import { neverTracked } from '../keepalived/mistakes/scripts.ts';
+import { reportScriptsTrackedNowhere } from '../keepalived/mistakes/scripts.ts';
 import type { NodeConfiguration, VirtualAddress, VrrpInstance } from '../keepalived/node-configuration.ts';
 import { addressKey } from '../keepalived/words/ip-address.ts';
 import type { NodeInput } from '../translation.ts';
@@ -33,7 +33,7 @@ export function joinConfigurations(
     ...reportMisassignedFiles(configurations),
     ...checkAcrossNodes(value),
     ...checkAdverts(value),
-    ...neverTracked(configurations),
+    ...reportScriptsTrackedNowhere(configurations),
   ];
   if (instances.length === 0) {
     const balances = configurations.some(({ directives }) =>

@@ -248,7 +248,7 @@ export function effectivePriority(
  * True if the release drops adverts that list other addresses than its own. Since 2.3.3, Keepalived only logs the
  * difference (see vrrp_check_packet).
  */
-export function comparesAddresses(release: Release): boolean {
+export function comparesAdvertAddresses(release: Release): boolean {
   return !isAtLeast(release, '2.3.3');
 }
 
@@ -265,7 +265,7 @@ export function startsAsMaster(
  * In earlier and later releases, the node with the higher source address wins, as it does for any equal priorities (see
  * vrrp_state_master_rx).
  */
-export function ownersGiveWay(release: Release): boolean {
+export function ownerYieldsToOtherOwner(release: Release): boolean {
   return isAtLeast(release, '2.0.0') && !isAtLeast(release, '2.3.3');
 }
 

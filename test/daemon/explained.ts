@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { isAtLeast, type Release } from '../../grammar/source/release.ts';
-import { bitsOf, type Family } from '../../src/keepalived/words/ip-address.ts';
+import { bitLengthOf, type Family } from '../../src/keepalived/words/ip-address.ts';
 import type { ReadFile } from './compare-file.ts';
 import type { ConfigNode, Difference } from './reading.ts';
 
@@ -245,7 +245,7 @@ function withoutScripts(node: ConfigNode, isDropped: (call: Call) => boolean): C
 /** What fits into a frame of 1500 bytes behind the headers, and 255 at most. */
 function advertised(family: Family): number {
   const headers = family === 'ipv4' ? 14 + 20 + 8 + 8 : 14 + 40 + 8;
-  return Math.min(255, Math.floor((1500 - headers) / (bitsOf(family) / 8)));
+  return Math.min(255, Math.floor((1500 - headers) / (bitLengthOf(family) / 8)));
 }
 
 function asAdvertised({ addresses, family }: ConfigNode['instances'][number]) {

@@ -3,7 +3,9 @@ import { type PlacedKeyword, listKeywordsWithPaths as placed } from '../../gramm
 
 export type { PlacedKeyword };
 
-/** The paths that Keepalived's sources install, from 1.2.1 to what follows 2.4.3: `vrrp_instance/priority`. */
+/**
+ * The paths of all keywords in Keepalived's source code from 1.2.1 to after 2.4.3, such as `vrrp_instance/priority`.
+ */
 export const knownPaths: readonly string[] = readFileSync(
   new URL('./keyword-paths.txt', import.meta.url),
   'utf8',
@@ -13,8 +15,8 @@ export const knownPaths: readonly string[] = readFileSync(
 
 const all = placed();
 
-/** Every keyword of the tables that the newest release knows or the next one will, in their order. */
+/** The keywords in the tables that have not been removed from Keepalived, in table order. */
 export const placedKeywords: readonly PlacedKeyword[] = all.filter(({ spec }) => spec.until === undefined);
 
-/** Keywords that old releases knew. */
+/** The keywords that only old releases of Keepalived support. */
 export const removedKeywords: readonly PlacedKeyword[] = all.filter(({ spec }) => spec.until !== undefined);

@@ -6,7 +6,7 @@ import { readFile } from '../daemon/compare-file.ts';
 import { ownJudge } from '../daemon/judge.ts';
 import { namedThings } from '../daemon/named-things.ts';
 import { Stage } from '../daemon/stage.ts';
-import { applied, said, withSuggestion } from './typical-mistakes.ts';
+import { applySuggestion, collectMessages, withSuggestion } from './typical-mistakes.ts';
 
 const judge = ownJudge();
 
@@ -21,10 +21,10 @@ it.skipIf(!judge)(
       for (const [what, text, code] of withSuggestion) {
         // The installed release may have yet another name for the keyword.
         if (code === 'KP150') continue;
-        const suggestion = said(text).find((message) => message.code === code)?.suggestion;
+        const suggestion = collectMessages(text).find((message) => message.code === code)?.suggestion;
         if (!suggestion) throw new Error(`${what}: no suggestion`);
         const file = join(folder, 'keepalived.conf');
-        writeFileSync(file, applied(text, suggestion));
+        writeFileSync(file, applySuggestion(text, suggestion));
         const read = readFile(file, 'lb1', judge.release);
         stage.place(file, namedThings(read.text, read.configuration), []);
         const { status, output } = await stage.run(file, ['--config-test']);

@@ -7,11 +7,11 @@ import { templatesForEsbuild } from '../../build/esbuild-plugin.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The functions of the reader and of Keepalived's part that give a message a `suggestion`. */
-export function functionsWithSuggestions(): string[] {
+/** Returns the names of the functions in grammar and src/keepalived that give a message a `suggestion`. */
+export function listFunctionsWithSuggestions(): string[] {
   const files = ['grammar', 'src/keepalived'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      // These two carry suggestions from one message to another.
+      // These two files only copy suggestions from one message to another.
       .filter(
         (path) => path.endsWith('.ts') && !/(?:one-mistake-one-message|source.diagnostic)\.ts$/.test(path),
       )
@@ -33,8 +33,10 @@ export function functionsWithSuggestions(): string[] {
   });
 }
 
-/** The functions that are at work when a message about a typical mistake gets its corrected text: in a copy of the sources. */
-export async function functionsAtWork(): Promise<ReadonlySet<string>> {
+/**
+ * Returns the functions on the call stack whenever a typical mistake gets a suggestion, using an instrumented bundle.
+ */
+export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
   const { outputFiles } = await build({
     entryPoints: [join(import.meta.dirname, 'typical-mistakes.ts')],
     bundle: true,
@@ -50,10 +52,10 @@ export async function functionsAtWork(): Promise<ReadonlySet<string>> {
   try {
     const file = join(folder, 'sources.mjs');
     writeFileSync(file, code);
-    const { stacks, withSuggestion, said } = await import(/* @vite-ignore */ file);
-    for (const [, text] of withSuggestion) said(text);
+    const { stacks, withSuggestion, collectMessages } = await import(/* @vite-ignore */ file);
+    for (const [, text] of withSuggestion) collectMessages(text);
     const names = [...stacks.join('\n').matchAll(/at (?:\w+\.)*(\w+) \(/g)];
-    // The bundle numbers functions of the same name.
+    // The bundler appends numbers to functions with the same name, so the numbers are removed.
     return new Set(names.map(([, name = '']) => name.replace(/\d+$/, '')));
   } finally {
     rmSync(folder, { recursive: true });

@@ -4,15 +4,15 @@ import { renderJson, renderSarif } from '../../src/diagnostics/render-for-progra
 import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { translateAlone, translateNodes } from '../memory-tree.ts';
 import { vrrpInstance, vrrpPair } from '../vrrp-instance.ts';
-import { functionsAtWork, functionsWithSuggestions } from './functions-with-suggestions.ts';
+import { listFunctionsWithSuggestions, traceSuggestingFunctions } from './functions-with-suggestions.ts';
 import {
-  applied,
+  applySuggestion,
   check,
+  collectMessages,
+  getMarkedText,
   instance,
-  marked,
   pass,
   type Row,
-  said,
   script,
   secure,
   tracks,
@@ -24,22 +24,22 @@ describe('a mistake of which it is certain what was meant', () => {
     '%s: is said once, at its words, and is gone with the suggestion',
     (_, text, code, words) => {
       // KP170 is about the check that the mistake disables: dead-checks.test.ts.
-      const found = said(text).filter((mistake) => mistake.code !== 'KP170');
+      const found = collectMessages(text).filter((mistake) => mistake.code !== 'KP170');
       expect(found.map((mistake) => mistake.code)).toEqual([code]);
       const [diagnostic] = found;
-      expect(marked(text, diagnostic?.at)).toBe(words);
+      expect(getMarkedText(text, diagnostic?.at)).toBe(words);
       expect(diagnostic?.detail).toMatch(/Keepalived/);
       if (!diagnostic?.suggestion) throw new Error('no suggestion');
-      expect(said(applied(text, diagnostic.suggestion))).toEqual([]);
+      expect(collectMessages(applySuggestion(text, diagnostic.suggestion))).toEqual([]);
     },
   );
 });
 
 it('every function that corrects a text has a row above', async () => {
-  const atWork = await functionsAtWork();
+  const atWork = await traceSuggestingFunctions();
   // It has returned its correction when the message is made.
   const caller = (name: string) => (name === 'suggestKeywordCorrection' ? 'reportUnknownKeyword' : name);
-  expect(functionsWithSuggestions().filter((name) => !atWork.has(caller(name)))).toEqual([]);
+  expect(listFunctionsWithSuggestions().filter((name) => !atWork.has(caller(name)))).toEqual([]);
 });
 
 const conflict = (first: string, second: string) =>
@@ -121,9 +121,9 @@ const withoutSuggestion: readonly Row[] = [
 
 describe('a mistake that needs a person', () => {
   it.each(withoutSuggestion)('%s: is said once, at its words, with what to do', (_, text, code, words) => {
-    const found = said(text);
+    const found = collectMessages(text);
     expect(found.map((diagnostic) => diagnostic.code)).toEqual([code]);
-    expect(marked(text, found[0]?.at)).toBe(words);
+    expect(getMarkedText(text, found[0]?.at)).toBe(words);
     expect(found[0]?.detail).toMatch(/Keepalived/);
     expect(found[0]?.help).toBeDefined();
   });
@@ -169,7 +169,7 @@ describe('what is no mistake', () => {
     ['addresses without prefixes', instance('', '    192.0.2.10\n    192.0.2.11')],
     ['a comment behind a password', pass('auth_pass abc # for all')],
   ])('%s: nothing is said', (_, text) => {
-    expect(said(text).map(({ code }) => code)).toEqual([]);
+    expect(collectMessages(text).map(({ code }) => code)).toEqual([]);
   });
 });
 
@@ -205,7 +205,7 @@ it.each(['', 'FOO=1 /bin/true', '~/note.sh'])(
 it('a line that states what Keepalived does anyway is not warned of, though Keepalived refuses it', () => {
   const globals = (value: string) =>
     `global_defs {\nvrrp_garp_interval ${value}\nvrrp_gna_interval ${value}\n}\n`;
-  const codes = (value: string) => said(globals(value) + instance()).map(({ code }) => code);
+  const codes = (value: string) => collectMessages(globals(value) + instance()).map(({ code }) => code);
   expect(codes('0')).toEqual([]);
   expect(codes('0.0')).toEqual([]);
   expect(codes('x')).toEqual(['KP107', 'KP107']);
@@ -218,7 +218,9 @@ it('an instance without an address is one error, though Keepalived exits and not
 });
 
 it('ids after @ that no node has are one message with all places', () => {
-  const found = said(`${instance()}@lb7 x\n@lb8 y\n@lb7 z\n`).filter(({ code }) => code === 'KP119');
+  const found = collectMessages(`${instance()}@lb7 x\n@lb8 y\n@lb7 z\n`).filter(
+    ({ code }) => code === 'KP119',
+  );
   expect(found.map(({ summary }) => summary)).toEqual([expect.stringContaining('lb7 or lb8')]);
   expect(found[0]?.notes).toHaveLength(1);
   expect(found[0]?.help).toContain('--nodes lb7,lb8');
@@ -226,7 +228,7 @@ it('ids after @ that no node has are one message with all places', () => {
 
 it('an indentation of no-break spaces is corrected at once, however many words it is', () => {
   const space = '\u00a0';
-  const [found] = said(instance(`${space} ${space} ${space}priority 100`)).filter(
+  const [found] = collectMessages(instance(`${space} ${space} ${space}priority 100`)).filter(
     ({ code }) => code === 'KP052',
   );
   expect(found?.suggestion?.text).toBe('     priority');

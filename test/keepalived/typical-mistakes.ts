@@ -4,7 +4,7 @@ import { translateAlone } from '../memory-tree.ts';
 export const secure = 'global_defs {\n  enable_script_security\n  script_user root\n}\n';
 export const check = `${secure}vrrp_script chk_web {\n  script "/bin/true"\n}\n`;
 
-/** An instance with these lines; a new line replaces the one with the same keyword. */
+/** Builds a vrrp_instance with these lines. Each of them replaces the default line with the same keyword. */
 export function instance(lines = '', entries = '    192.0.2.10/24'): string {
   const usual = ['state BACKUP', 'interface eth0', 'virtual_router_id 51', 'priority 100'];
   const own = lines.split('\n').filter((line) => line !== '');
@@ -18,33 +18,35 @@ function sameKeyword(line: string, other: string): boolean {
   return new RegExp(`^[\\s\\u00a0]*${keyword}(?![a-z_])`).test(other.replace(/\u200b/g, ''));
 }
 
-/** A second instance, which has nothing wrong. */
+/** A second instance without any mistake. */
 const other = instance('virtual_router_id 52', '    192.0.2.20/24').replace('VI_1', 'VI_2');
 
 export const pass = (line: string) => instance(`authentication {\n  auth_type PASS\n  ${line}\n  }`);
 export const tracks = (entries: string) => instance(`track_script {\n    ${entries}\n  }`);
 export const script = (line: string) => `${secure}vrrp_script chk_web {\n  ${line}\n}\n${tracks('chk_web')}`;
 
-/** Everything but what is said of every single file without peers and fencing. */
-export function said(text: string): Diagnostic[] {
+/**
+ * Returns the messages about a text, without the general ones that every single file without peers and fencing gets.
+ */
+export function collectMessages(text: string): Diagnostic[] {
   return translateAlone(text).diagnostics.filter(({ code }) => !/^KP(?:202|30[13]|310|312|341)$/.test(code));
 }
 
-export function marked(text: string, at: Span | undefined): string {
+export function getMarkedText(text: string, at: Span | undefined): string {
   const lines = text.split('\n');
   if (!at) return '';
   if (at.endLine > at.line) return `lines ${at.line} to ${at.endLine}`;
   return lines[at.line - 1]?.slice(at.column - 1, at.endColumn - 1) ?? '';
 }
 
-export function applied(text: string, { at, text: instead }: { at: Span; text: string }): string {
+export function applySuggestion(text: string, { at, text: instead }: { at: Span; text: string }): string {
   const lines = text.split('\n');
   const line = lines[at.line - 1] ?? '';
   lines[at.line - 1] = line.slice(0, at.column - 1) + instead + line.slice(at.endColumn - 1);
   return lines.join('\n');
 }
 
-/** What it is, the text, the one code, the words that it marks. */
+/** A test case: its name, the configuration, the expected message code, and the words that the message marks. */
 export type Row = readonly [string, string, string, string];
 
 export const withSuggestion: readonly Row[] = [

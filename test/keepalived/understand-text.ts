@@ -4,11 +4,11 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import type { NodeConfiguration, VrrpInstance } from '../../src/keepalived/node-configuration.ts';
 import { understand } from '../../src/keepalived/understand.ts';
-import { withoutSuperseded } from '../../src/keepalived/words/one-mistake-one-message.ts';
+import { mergeRedundantMessages } from '../../src/keepalived/words/one-mistake-one-message.ts';
 import { memoryTree } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
-/** One node's configuration, and what there is to say about it. */
+/** Interprets a text as the configuration of one node, and returns the result with its messages. */
 export function understandText(
   text: string,
   release: Release = defaultRelease,
@@ -21,7 +21,7 @@ export function understandText(
   const files = memoryTree({ 'keepalived.conf': text });
   const { value } = readNode({ path: 'keepalived.conf', configId: 'lb1', files, release });
   const outcome = understand(parse(value.logical).value, 'lb1', 'keepalived.conf', release);
-  const diagnostics = withoutSuperseded(outcome.diagnostics);
+  const diagnostics = mergeRedundantMessages(outcome.diagnostics);
   return {
     value: outcome.value,
     diagnostics,
@@ -30,7 +30,7 @@ export function understandText(
   };
 }
 
-/** The one instance of a text whose instance has these lines in addition to the required ones. */
+/** Interprets a minimal vrrp_instance with these extra lines, and returns the instance with its message codes. */
 export function instanceWith(
   lines: string,
   before = '',

@@ -229,7 +229,7 @@ function chooseUnusedInterfaceName(
  * True if a VIP is on the instance's virtual interface. That holds even if `dev` names the base interface (seen with
  * 2.2.7).
  */
-export function isOnMadeInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
+export function isOnVirtualInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
   return device === undefined || device === own.value;
 }
 

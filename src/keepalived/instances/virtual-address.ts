@@ -8,7 +8,7 @@ import type { EntryContext } from '../routing/route.ts';
 import { routingNames } from '../routing/routing-configuration.ts';
 import type { BoundDirective } from '../words/bound-directive.ts';
 import {
-  bitsOf,
+  bitLengthOf,
   formatIpv4,
   type IpAddress,
   isMulticast,
@@ -44,7 +44,7 @@ export function readVirtualAddress(
   }
   const { values, flags } = options;
   const getOptionValue = (name: string) => values.get(name)?.value;
-  const bits = bitsOf(address.family);
+  const bits = bitLengthOf(address.family);
   const written =
     length === undefined ? bits : readPrefixLength(length, address.family, head.span, log, true);
   const peer = parseIpAddress(getOptionValue('peer') ?? '');

@@ -2,7 +2,7 @@ import { isAtLeast } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-directive.ts';
 import { reportIgnoredOption, reportSettingWithoutEffect } from '../words/entry-words.ts';
-import { bitsOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
+import { bitLengthOf, type IpAddress, parseIpAddress } from '../words/ip-address.ts';
 import { isValidInterfaceName } from '../words/reading-log.ts';
 import type { InstanceFacts } from './instance-facts.ts';
 
@@ -124,7 +124,7 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfac
     if (word === 'bridge' || word === 'private' || word === 'vepa') {
       if (read.mode) reportIgnoredOption(log, line, word, `the mode is ${read.mode} already`);
       else read.mode = word;
-    } else if (!address || Number(length ?? 0) > bitsOf(address.family))
+    } else if (!address || Number(length ?? 0) > bitLengthOf(address.family))
       storeInterfaceName(read, word, line, word.length <= 15, facts);
     else if (read.address) reportIgnoredOption(log, line, word, 'there is an address already');
     else if (address.family !== family)

@@ -4,7 +4,7 @@ import type { ScriptUser } from '../tracking/vrrp-script.ts';
 import { describeMissingValueEffect, reportMissingValue } from '../words/bind.ts';
 import { argumentOf, type BoundDirective } from '../words/bound-directive.ts';
 import {
-  bitsOf,
+  bitLengthOf,
   type Family,
   formatIpAddress,
   type IpAddress,
@@ -126,7 +126,7 @@ function readAddressRange(from: BoundDirective) {
 
 function lastAddressOfNetwork(text: string, first: IpAddress): IpAddress | string {
   const length = text.slice(text.indexOf('/') + 1);
-  const bits = bitsOf(first.family);
+  const bits = bitLengthOf(first.family);
   const isLength = /^\+?\d+$/.test(length) && Number(length) > 0 && Number(length) <= bits;
   if (!isLength) return `'${length}' is not a prefix length`;
   const mask = (1n << BigInt(bits - Number(length))) - 1n;

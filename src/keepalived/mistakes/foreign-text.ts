@@ -295,7 +295,7 @@ interface Found {
  * Returns an error if the text is an unrendered template, or a copy with a prefix on each line. No other message is
  * useful for such a text.
  */
-export function notAConfiguration(
+export function detectTemplateOrPastedText(
   { sources }: NodeText,
   node: string,
   isWhole: boolean,

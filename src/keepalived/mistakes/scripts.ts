@@ -260,7 +260,7 @@ export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScri
 }
 
 /** Reports vrrp_scripts that no node tracks. If only some nodes track a script, the comparison of nodes reports it. */
-export function neverTracked(configurations: readonly NodeConfiguration[]): Diagnostic[] {
+export function reportScriptsTrackedNowhere(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const tracked = new Set(
     configurations.flatMap(({ instances }) =>
       instances.flatMap(({ trackScripts }) => trackScripts.map(({ name }) => name)),

@@ -26,7 +26,10 @@ import {
 const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
 
 /** Finds the checks of a node that test a service which a notify script on the same node stops. */
-export function stoppedChecks(configuration: NodeConfiguration, read: ReadScript): StoppedCheck[] {
+export function findChecksStoppedByNotify(
+  configuration: NodeConfiguration,
+  read: ReadScript,
+): StoppedCheck[] {
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const stops = owners.flatMap((owner) =>
     findStoppedServices(owner, read).map((stop) => ({ owner: owner.directive, stop })),

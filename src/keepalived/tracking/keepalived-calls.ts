@@ -96,7 +96,10 @@ type Command = Omit<ActingScript, 'call' | 'at'> & Pick<NotifyScript, 'argv'>;
  * Finds the scripts of a node that start, stop or test Keepalived. The result also includes each notify_down script
  * whose file is not available.
  */
-export function actingScripts(configuration: NodeConfiguration, read: ReadScript): ActingScript[] {
+export function findScriptsActingOnKeepalived(
+  configuration: NodeConfiguration,
+  read: ReadScript,
+): ActingScript[] {
   return listConfiguredCommands(configuration).flatMap(({ argv, ...command }): ActingScript[] => {
     const files = listExecutedFiles(argv).flatMap(({ path }) =>
       path.startsWith('/') ? (read(path) ?? []) : [],

@@ -37,7 +37,7 @@ export function isLinkLocal({ family, value }: Pick<IpAddress, 'family' | 'value
   return family === 'ipv6' && value >> 118n === 0x3fan;
 }
 
-export function bitsOf(family: Family): number {
+export function bitLengthOf(family: Family): number {
   return family === 'ipv4' ? 32 : 128;
 }
 
@@ -126,7 +126,7 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
   if (!address) return undefined;
   const { family } = address;
   const prefixLength =
-    length === undefined ? bitsOf(family) : readPrefixLength(length, family, word.span, log);
+    length === undefined ? bitLengthOf(family) : readPrefixLength(length, family, word.span, log);
   return { family, address, prefixLength };
 }
 
@@ -142,8 +142,8 @@ export function readPrefixLength(
   log: ReadingLog,
   isHeld = false,
 ): number {
-  const reading = readLeadingInteger(text, 0, bitsOf(family));
-  const used = effectiveValueOf(reading) ?? bitsOf(family);
+  const reading = readLeadingInteger(text, 0, bitLengthOf(family));
+  const used = effectiveValueOf(reading) ?? bitLengthOf(family);
   const isFatal = isHeld && used === 0 && !/^\+?0+$/.test(text);
   if (isFatal || 'problem' in reading) {
     log.reportFinding(isFatal ? keepalivedFindings.fatalValue : keepalivedFindings.valueNotUsed, {

@@ -163,7 +163,7 @@ const { code: overridden } = keepalivedFindings.overridden;
  * only rejects the word, the first is kept and gets the detail of the second. If the mistake makes Keepalived exit, the
  * error is kept and gets the reason and the suggestion. An error is never dropped in favour of a warning.
  */
-export function withoutSuperseded(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
   const sharp = diagnostics.filter(
     ({ code, suggestion }) =>
@@ -276,7 +276,7 @@ function mergeCauseIntoError(diagnostic: Diagnostic, reason: Diagnostic): Diagno
 }
 
 /** Builds one warning for all `@id` conditions that match no node, such as `@lb3` if the nodes are lb1 and lb2. */
-export function conditionsWithoutNode(
+export function reportUnmatchedConditions(
   nodes: readonly string[],
   readerLines: readonly ReaderLine[],
 ): Diagnostic[] {

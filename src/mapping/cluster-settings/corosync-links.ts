@@ -3,7 +3,12 @@ import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { type Member, membersOf } from '../../cluster/failover-cluster.ts';
 import { clusterFindings } from '../../cluster/findings.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
-import { addressKey, bitsOf, type IpAddress, parseIpAddress } from '../../keepalived/words/ip-address.ts';
+import {
+  addressKey,
+  bitLengthOf,
+  type IpAddress,
+  parseIpAddress,
+} from '../../keepalived/words/ip-address.ts';
 import { placesOf } from '../contribution.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
@@ -102,7 +107,7 @@ function isOnNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
     const endpoints = [sourceAddress.value ?? [], unicastPeers.map(({ address }) => address)].flat();
     if (endpoints.some((address) => keys.has(addressKey(address)))) return true;
     return addresses.some(({ address: vip, prefixLength, device = own.value }) => {
-      const hostBits = BigInt(bitsOf(vip.family) - prefixLength);
+      const hostBits = BigInt(bitLengthOf(vip.family) - prefixLength);
       const isInSubnet = ({ family, value }: IpAddress) =>
         family === vip.family && value >> hostBits === vip.value >> hostBits;
       return device === own.value && link.some(isInSubnet);

@@ -9,7 +9,7 @@ import {
 } from '../../cluster/failover-cluster.ts';
 import type { FollowingInstance } from '../../companion/companion.ts';
 import {
-  isOnMadeInterface,
+  isOnVirtualInterface,
   type MadeInterface,
   virtualInterfacesOf,
 } from '../../keepalived/instances/interfaces.ts';
@@ -207,7 +207,7 @@ function findDroppedInterfaceKind(
     const instance = members.find((member) => member.node === node)?.configured;
     if (!instance) continue;
     const own = made.get(instance);
-    const isElsewhere = !isOnMadeInterface(entry, instance);
+    const isElsewhere = !isOnVirtualInterface(entry, instance);
     if (own && !isElsewhere && !kept) return own.kind;
     const hasOneOfItsOwn = entry.usesVmac || instance.usesVmacForAddresses.value;
     if (hasOneOfItsOwn && (isElsewhere || !own)) return 'vmac';

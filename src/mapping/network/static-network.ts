@@ -9,7 +9,7 @@ import type {
   RoutingRule,
 } from '../../keepalived/routing/routing-configuration.ts';
 import { childrenNamed, walkBound } from '../../keepalived/words/bound-directive.ts';
-import { bitsOf } from '../../keepalived/words/ip-address.ts';
+import { bitLengthOf } from '../../keepalived/words/ip-address.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { assignOutcome, placesOf } from '../contribution.ts';
@@ -66,7 +66,7 @@ function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSec
   const lifetime = preferredLifetime(entry);
   const settings = {
     Address: `${formatAddress(address)}/${prefixLength}`,
-    Peer: peer && `${formatAddress(peer)}/${bitsOf(peer.family)}`,
+    Peer: peer && `${formatAddress(peer)}/${bitLengthOf(peer.family)}`,
     // By default, networkd derives a broadcast address, whereas Keepalived sets none.
     Broadcast: broadcast ?? (isIpv6 || peer || prefixLength > 30 ? undefined : 'no'),
     Scope: entry.scope,

@@ -12,7 +12,12 @@ import type {
   RoutingRule,
 } from '../../keepalived/routing/routing-configuration.ts';
 import { childrenNamed } from '../../keepalived/words/bound-directive.ts';
-import { bitsOf, formatIpAddress, type IpAddress, type Network } from '../../keepalived/words/ip-address.ts';
+import {
+  bitLengthOf,
+  formatIpAddress,
+  type IpAddress,
+  type Network,
+} from '../../keepalived/words/ip-address.ts';
 import {
   assignOutcome,
   type Contribution,
@@ -203,7 +208,7 @@ export function formatAddress({ family, value }: IpAddress): string {
 export function formatNetwork({ address, family, prefixLength }: Network): string {
   if (!address || (prefixLength === 0 && address.value === 0n)) return 'default';
   const text = formatAddress(address);
-  return prefixLength === bitsOf(family) ? text : `${text}/${prefixLength}`;
+  return prefixLength === bitLengthOf(family) ? text : `${text}/${prefixLength}`;
 }
 
 /**
