@@ -13,15 +13,30 @@ afterEach(() => {
   for (const world of worlds.splice(0)) world.remove();
 });
 
-function worldOf(fixture: string): StubWorld {
+function planOf(fixture: string) {
   const found = cases.find(({ name }) => name === fixture);
   const plan = found && translate(translationInput(found)).plan;
   if (!plan) throw new Error(`no plan of ${fixture}`);
-  const world = new StubWorld(plan);
+  return plan;
+}
+
+function worldOf(fixture: string): StubWorld {
+  const world = new StubWorld(planOf(fixture));
   worlds.push(world);
   mkdirSync(join(world.folder, 'work'));
   return world;
 }
+
+it('a migration after a rollback adopts the notify states, although the earlier plan had the same resources', () => {
+  const world = worldOf('pairs/notify');
+  world.layUnit('failed', 'disabled');
+  world.lay('maintenance-mode', 'true\n');
+  const { resources } = planOf('pairs/notify');
+  world.lay('work/new.xml', resources.map(({ id }) => `<primitive id="${id}"/>\n`).join(''));
+  for (const marker of ['pushed', 'cutover-begun']) world.lay(`work/${marker}`, '');
+  const { output } = world.run('migrate.sh', ['--step', 'configure,cutover', '--yes', '--no-rollback']);
+  expect(output).toMatch(/That plan is removed first[\s\S]*node_adopt_notify_states notify-\S+ MASTER/);
+});
 
 describe('a cutover that was interrupted', () => {
   it('with Keepalived gone continues as it began: the agents are notified of scripts that have run', () => {
