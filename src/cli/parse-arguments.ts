@@ -384,6 +384,8 @@ export function parseArguments(
     });
   }
   program.optionsGroup('Output:').version(version, '-V, --version', 'print the version');
+  // Setting the help option again lists it under the same heading.
+  program.helpOption('-h, --help', 'print this help');
   let problem: string | undefined;
   try {
     program.parse([...argv], { from: 'user' });
