@@ -43,13 +43,13 @@ export function translateGiven(
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
   }
-  const said = applyAcceptedEntries(
+  const reported = applyAcceptedEntries(
     translation.diagnostics,
     (translation.plan && read.companion.accepted) ?? [],
   );
   return {
     ...translation,
-    diagnostics: putSeveralClustersFirst(sortDiagnostics([...said, ...read.diagnostics])),
+    diagnostics: putSeveralClustersFirst(sortDiagnostics([...reported, ...read.diagnostics])),
     sources,
   };
 }
@@ -127,8 +127,10 @@ function addCauseOfMissingInstance(translation: Translation, [first]: readonly N
   const addCause = (error: Diagnostic) =>
     mistake ? mergeErrorWithMistake(error, mistake) : { ...error, ...(detail && { detail }) };
   const diagnostics = translation.diagnostics
-    .filter((said) => said !== mistake)
-    .map((said) => (said.code === clusterFindings.nothingToMove.code ? addCause(said) : said));
+    .filter((reported) => reported !== mistake)
+    .map((reported) =>
+      reported.code === clusterFindings.nothingToMove.code ? addCause(reported) : reported,
+    );
   return { ...translation, diagnostics: mistake ? sortDiagnostics(diagnostics) : diagnostics };
 }
 

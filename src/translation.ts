@@ -130,7 +130,7 @@ export interface ShownSource {
 }
 
 export interface Translation {
-  /** Absent when a diagnostic is an error. */
+  /** The migration plan. Absent if the translation has an error. */
   readonly plan?: Plan;
   /** The VRRP elections among the nodes, against which `verify` compares the plan. Present whenever there is a plan. */
   readonly elections?: readonly ElectionGroup[];

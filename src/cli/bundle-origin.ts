@@ -150,13 +150,13 @@ function parseRecordedArguments(
 export async function reportOmittedOptions(plan: Plan, directory: string, session: TranslationRequest) {
   const found = parseRecordedArguments(readChecksumsHeader(directory).given ?? '');
   if ('problem' in found) return [];
-  const said: Diagnostic[] = [];
+  const messages: Diagnostic[] = [];
   for (const [name, value] of Object.entries(found.options)) {
     if (session.options[name as keyof Options] !== undefined) continue;
     const former = await translateFiles({ ...session, options: { ...session.options, [name]: value } });
     if ('exitCode' in former || comparePlans(former.plan, plan).length === 0) continue;
     const [flag = ''] = toArgumentList([], { [name]: value }, session.io.cwd);
-    said.push(
+    messages.push(
       report(useFindings.optionLeftOut, {
         summary: `'${session.options.output}' was last written with ${flag}, but this time without it`,
         detail: `This changes the plan. The meaning of the option: ${getOptionHelp(flag.replace(/=.*/s, ''))}.`,
@@ -164,7 +164,7 @@ export async function reportOmittedOptions(plan: Plan, directory: string, sessio
       }),
     );
   }
-  return said;
+  return messages;
 }
 
 /**
@@ -177,10 +177,10 @@ export function explainOutdatedDirectory(
   stored: Plan | undefined,
   plan: Plan,
 ): Diagnostic[] {
-  const said: Diagnostic[] = [];
+  const messages: Diagnostic[] = [];
   const regenerate = 'write the directory again with kp2pcm regenerate, and review the difference';
   const addReason = (summary: string, help = regenerate) =>
-    said.push(report(useFindings.bundleDiffers, { summary, help }));
+    messages.push(report(useFindings.bundleDiffers, { summary, help }));
   const build = readBuild(directory);
   const altered = findAlteredFiles(directory).join(', ');
   if (altered !== '')
@@ -188,7 +188,7 @@ export function explainOutdatedDirectory(
   const changed = `the configuration or an option has changed since '${output}' was written`;
   if (isSameBuild(build, thisBuild)) {
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
-    return said;
+    return messages;
   }
   // Another build may translate the same configuration into a different plan, so the plans cannot be compared directly.
   const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
@@ -200,5 +200,5 @@ export function explainOutdatedDirectory(
   addReason(
     `${other} wrote '${output}', and this is ${current}${hasChanged ? '' : ': this alone may explain the difference'}`,
   );
-  return said;
+  return messages;
 }

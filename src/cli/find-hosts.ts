@@ -7,7 +7,7 @@ import { findKeepalivedConf, splitNodeArgument } from './inputs.ts';
 /** Documents, scripts and templates can contain a vrrp_instance without being the configuration of a host. */
 const otherFormats = /\.(?:md|rst|html?|j2|jinja2?|erb|tm?pl|sh|py|ya?ml|json|diff|patch)$/i;
 
-/** Finds the hosts that the arguments of `survey` name. A host that several arguments name is listed once. */
+/** Finds the hosts in the paths given to `survey`. A host that occurs in several paths is listed once. */
 export function findHosts(words: readonly string[], cwd: string): HostFile[] {
   const hosts = words.flatMap((word): HostFile[] => {
     const { name, file: path } = splitNodeArgument(word);

@@ -15,7 +15,7 @@ import type { Session } from './session.ts';
 /** The name under which standard input appears in messages, in generated files and in the file tree. */
 const standardInputName = '<stdin>';
 
-/** The files that the arguments `FILE`, `NAME=FILE` and `-` name. */
+/** The input files and nodes that the command line arguments specify. */
 interface Inputs {
   readonly nodes: readonly NodeInput[];
   /** The absolute path of the common directory of all files. */
@@ -126,7 +126,7 @@ export function findKeepalivedConf(directory: string): string | undefined {
 /**
  * Decides where a file's absolute includes are looked up: in the copy of its node's /etc/keepalived, or on this
  * machine.
- * A lone keepalived.conf is not assumed to be in such a copy, because kp2pcm may be running on the node itself.
+ * A single keepalived.conf outside etc/keepalived is not treated as such a copy, because it may be stored anywhere.
  */
 function chooseIncludeLookup({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
@@ -187,9 +187,10 @@ function createNodeInputs(
   const input = { path, absoluteIncludes: chooseIncludeLookup(file, isOnly) };
   const names = isOnly ? nodes : [deriveNodeName(file) ?? assumedNodeName];
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
-  const told = onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
+  const derivedName =
+    onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
   // If the file name is not a valid node name, use the default name. Only an explicit node name can be an error.
-  const name = told !== undefined && isNodeName(told) ? told : assumedNodeName;
+  const name = derivedName !== undefined && isNodeName(derivedName) ? derivedName : assumedNodeName;
   return [{ ...input, name, named: false }];
 }
 
@@ -202,12 +203,12 @@ export const companionName = 'kp2pcm.yaml';
  * @returns the file's absolute path, its name in generated files, and the result of parsing it
  */
 export async function readCompanionFile(
-  { options: { companion: wish }, io, readOnce }: Session,
+  { options: { companion: companionOption }, io, readOnce }: Session,
   root: string,
 ) {
-  if (wish === false) return undefined;
-  const path = resolve(wish === undefined ? root : io.cwd, wish ?? companionName);
-  if (wish === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
+  if (companionOption === false) return undefined;
+  const path = resolve(companionOption === undefined ? root : io.cwd, companionOption ?? companionName);
+  if (companionOption === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
   const name = toDisplayName(path, root);
   const content = await readOnce(path);
   if (content.kind !== 'text' || content.encoding !== 'utf-8')
@@ -225,7 +226,7 @@ export async function readCompanionFile(
     path,
     name,
     companion: value,
-    diagnostics: wish === undefined ? [found, ...diagnostics] : diagnostics,
+    diagnostics: companionOption === undefined ? [found, ...diagnostics] : diagnostics,
     sources: [{ name, lines: shownCompanion(content.text) }],
   };
 }

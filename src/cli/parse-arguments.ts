@@ -335,7 +335,7 @@ type ParsedArguments =
       readonly presentation: Presentation;
     };
 
-/** A fixed width, so that the help does not depend on the terminal. */
+/** The help has a fixed width, so that it does not depend on the terminal. */
 const helpColumns = 94;
 
 /**

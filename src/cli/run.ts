@@ -69,8 +69,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
     const { diagnostics = [], output, remark, exitCode } = result;
     // On a terminal, the output comes before the messages. Otherwise a long script would scroll them off the screen.
     if (output && io.stdout.isTTY) io.stdout.write(output);
-    const said = renderDiagnostics(result, presentation, io);
-    if (said !== '') io.stderr.write(said);
+    const messages = renderDiagnostics(result, presentation, io);
+    if (messages !== '') io.stderr.write(messages);
     if (remark !== undefined && presentation.diagnostics === 'human') io.stderr.write(remark);
     if (output && !io.stdout.isTTY) io.stdout.write(output);
     const { failOn } = parsed.kind === 'run' ? parsed.invocation.options : {};
@@ -88,7 +88,10 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
   }
 }
 
-/** True if a translation would read this path. An empty file does not count, so that `kp2pcm survey DIR > survey` works. */
+/**
+ * True if a translation would read this path as a configuration. An empty file does not count, because the shell
+ * creates one for `kp2pcm survey DIR > survey`.
+ */
 function isConfiguration(path: string): boolean {
   const status = statIfExists(path);
   if (status?.isDirectory()) return findKeepalivedConf(path) !== undefined;

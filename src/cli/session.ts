@@ -64,8 +64,8 @@ export interface CommandResult {
 }
 
 /** Returns the result of a command that failed because of its arguments. */
-export function failWithUsageError(...said: Parameters<typeof report>): CommandResult {
-  return { exitCode: exitCodes.wrongUse, diagnostics: [report(...said)] };
+export function failWithUsageError(...message: Parameters<typeof report>): CommandResult {
+  return { exitCode: exitCodes.wrongUse, diagnostics: [report(...message)] };
 }
 
 /**

@@ -62,7 +62,8 @@ async function translateHosts(
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(toArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
-  // Without this, each translation would search the directory of all hosts for a misspelt kp2pcm.yaml.
+  // If there is no kp2pcm.yaml, turn the search for it off. Otherwise each translation would scan the directory of all
+  // hosts for a misspelt name.
   const hasCompanion = statIfExists(join(root, companionName)) !== undefined;
   const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

@@ -39,11 +39,11 @@ interface GivenInput {
   readonly pathOf: (file: string) => string;
 }
 
-/** Opens the files that the arguments name, or reports why that is not possible. */
+/** Opens the input files from the command line, or returns a usage error. */
 export async function openInputFiles(request: TranslationRequest): Promise<GivenInput | CommandResult> {
-  const { words, options: wishes, onlyName, aliases, earlierPlan, io, readOnce } = request;
+  const { words, options: givenOptions, onlyName, aliases, earlierPlan, io, readOnce } = request;
   const { cwd } = io;
-  const inputs = resolveInputs({ words, cwd, nodes: wishes.nodes, onlyName });
+  const inputs = resolveInputs({ words, cwd, nodes: givenOptions.nodes, onlyName });
   if (hasErrors(inputs.diagnostics)) return { exitCode: exitCodes.wrongUse, diagnostics: inputs.diagnostics };
   const { nodes, root, directories, files } = inputs.value;
   const applyAlias = (path: string) => aliases?.get(path) ?? path;
@@ -59,7 +59,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Given
     const file = absoluteIncludes === 'own-tree' ? files.get(path) : undefined;
     return file === undefined ? [] : [posix.dirname(file)];
   });
-  const { companion: _file, ...options } = wishes;
+  const { companion: _file, ...options } = givenOptions;
   // A name in angle brackets, such as <stdin>, stands for a pipe and has no path.
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)
@@ -101,14 +101,14 @@ function suggestIntendedPath(path: string, cwd: string): string | undefined {
   return meant === undefined ? undefined : `did you mean ${meant}?`;
 }
 
-/** Reads and translates the files that the arguments name, or reports why that is not possible. */
+/** Reads and translates the input files from the command line, or returns the errors that prevent it. */
 export async function translateFiles(request: TranslationRequest): Promise<TranslatedFiles | CommandResult> {
   const given = await openInputFiles(request);
   if ('exitCode' in given) return given;
   const { input, root, configurations } = given;
   const { cwd } = request.io;
-  const { companion: wish, bystander } = request.options;
-  const passedOver = wish === undefined ? reportUnreadYamlFiles(configurations, root, cwd) : [];
+  const { companion: companionOption, bystander } = request.options;
+  const passedOver = companionOption === undefined ? reportUnreadYamlFiles(configurations, root, cwd) : [];
   const read = await readCompanionFile(request, root);
   const translation = translateGiven(input, { read, bystander });
   const { plan, elections = [], sources } = translation;

@@ -146,9 +146,9 @@ function inferSourceFromPeers(member: Member, members: readonly Member[]): IpAdd
   const [first, ...others] = members.filter((other) => other !== member).map(peersOf);
   const own = peersOf(member);
   const sources = members.flatMap(({ configured }) => configured.sourceAddress.value ?? []);
-  const said = new Set(sources.map(addressKey));
+  const configuredKeys = new Set(sources.map(addressKey));
   const shared = [...(first ?? [])].filter(
-    ([key]) => !own.has(key) && !said.has(key) && others.every((peers) => peers.has(key)),
+    ([key]) => !own.has(key) && !configuredKeys.has(key) && others.every((peers) => peers.has(key)),
   );
   return shared.length === 1 ? shared[0]?.[1] : undefined;
 }

@@ -18,7 +18,8 @@ export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority
       }),
     ),
   );
-  // Each node has its own span objects, even if several nodes read the same file.
+  // The span of the vrrp_instance line can serve as key, because each node has its own span objects even for a shared
+  // file.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

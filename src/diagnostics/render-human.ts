@@ -297,6 +297,6 @@ function renderRemainingMessages(rest: readonly Diagnostic[], { colours }: Drawi
 function renderMessageCounts(diagnostics: readonly Diagnostic[]): string {
   const [code, ...others] = new Set(diagnostics.map((diagnostic) => diagnostic.code));
   const counts = Object.entries(countSeverities(diagnostics)).filter(([, count]) => count > 0);
-  const said = counts.map(([severity, count]) => `${count} ${severity}${count === 1 ? '' : 's'}`).join(', ');
-  return `${said}. For an explanation, run: kp2pcm explain ${others.length === 0 ? code : 'CODE'}`;
+  const tally = counts.map(([severity, count]) => `${count} ${severity}${count === 1 ? '' : 's'}`).join(', ');
+  return `${tally}. For an explanation, run: kp2pcm explain ${others.length === 0 ? code : 'CODE'}`;
 }

@@ -3,12 +3,14 @@ import { visibleLine } from '../shell/quote-text.ts';
 
 /** Returns a sentence for each problem in the Keepalived configuration that the change introduces or fixes. */
 export function describeFaultChanges(before: Plan, after: Plan): string[] {
-  const onlyIn = (plan: Plan, other: Plan) => {
+  const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
     const known = new Set(other.faults?.map(({ summary }) => summary));
     return (plan.faults ?? []).map(({ summary }) => summary).filter((summary) => !known.has(summary));
   };
   return [
-    ...onlyIn(after, before).map((summary) => `New problem in the Keepalived configuration: ${summary}.`),
-    ...onlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
+    ...listProblemsOnlyIn(after, before).map(
+      (summary) => `New problem in the Keepalived configuration: ${summary}.`,
+    ),
+    ...listProblemsOnlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
   ].map(visibleLine);
 }

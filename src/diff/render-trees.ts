@@ -11,15 +11,15 @@ const tableCharacters = 20_000;
 const leastSectionCharacters = 1000;
 
 /** Renders the comparison of two trees for a terminal or a log. */
-export function renderTreesAsText(trees: TreeComparison, wishes: RenderOptions, colours: Colours): string {
+export function renderTreesAsText(trees: TreeComparison, options: RenderOptions, colours: Colours): string {
   const sections = trees.clusters.map(
-    (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, wishes, colours)}`,
+    (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, options, colours)}`,
   );
   return [`${summarizeTrees(trees)}\n`, ...sections].join('\n');
 }
 
 /** Renders the comparison of two trees as one comment: a summary, a table, and a section for each changed cluster. */
-export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderOptions): string {
+export function renderTreesAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
   const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeTrees(trees)}\n`;
   const parts = [head, ...(trees.clusters.length > 1 ? [renderTable(trees.clusters)] : [])];
   let room = commentCharacters - parts.join('\n').length;
@@ -28,7 +28,7 @@ export function renderTreesAsMarkdown(trees: TreeComparison, wishes: RenderOptio
     const heading = `#### ${quoteForComment(visibleLine(titleOf(cluster)).slice(0, 300))}\n\n`;
     // A section may also use the space that earlier sections did not need.
     const share = room / (shown.length - index) - heading.length;
-    const section = heading + renderMarkdownBody(cluster, wishes, share);
+    const section = heading + renderMarkdownBody(cluster, options, share);
     parts.push(section);
     room -= section.length + 1;
   }

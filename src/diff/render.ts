@@ -78,17 +78,17 @@ function formatDiffSize({ addedLines, removedLines }: ArtefactDiff): string {
 /** Renders a comparison for a terminal or a log. */
 export function renderText(
   comparison: Comparison,
-  wishes: RenderOptions = {},
+  options: RenderOptions = {},
   colours: Colours = noColours,
 ): string {
   const { commands, artefacts, notices = [] } = comparison;
   const paintLines = (lines: readonly string[]) => lines.map((line) => paintLine(line, colours));
-  const patches = (wishes.texts ? artefacts : []).map(({ patch }) =>
+  const patches = (options.texts ? artefacts : []).map(({ patch }) =>
     paintLines(visibleText(patch).replace(/\n$/, '').split('\n')),
   );
   const addresses = listVipLines(comparison).map((line) => `  ${line}`);
   const head = addresses.length > 0 ? [aboutAddresses, ...addresses] : [];
-  return [notices, head, listSummarySentences(comparison, wishes), paintLines(commands), ...patches]
+  return [notices, head, listSummarySentences(comparison, options), paintLines(commands), ...patches]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
@@ -116,11 +116,11 @@ export function describeCluster({ name, nodes }: ComparedCluster): string {
 }
 
 /** Renders a comparison as a comment for a pull request. */
-export function renderMarkdown(comparison: Comparison, wishes: RenderOptions = {}): string {
+export function renderMarkdown(comparison: Comparison, options: RenderOptions = {}): string {
   const { cluster } = comparison;
   const name = cluster && quoteForComment(truncateSentence(visibleLine(describeCluster(cluster))));
   const heading = `### What changes in the Pacemaker migration${name ? ` of the cluster ${name}` : ''}\n\n`;
-  return heading + renderMarkdownBody(comparison, wishes, commentCharacters - heading.length);
+  return heading + renderMarkdownBody(comparison, options, commentCharacters - heading.length);
 }
 
 /**
@@ -129,11 +129,11 @@ export function renderMarkdown(comparison: Comparison, wishes: RenderOptions = {
  */
 export function renderMarkdownBody(
   comparison: Comparison,
-  wishes: RenderOptions,
+  options: RenderOptions,
   characters: number,
 ): string {
   const { commands, artefacts } = comparison;
-  const items = renderListItems(comparison, wishes, characters - reservedCharacters);
+  const items = renderListItems(comparison, options, characters - reservedCharacters);
   const listed = takeLinesThatFit(
     commands,
     Math.min((characters * 2) / 3, characters - reservedCharacters - items.length),
@@ -145,7 +145,7 @@ export function renderMarkdownBody(
   );
   const parts = [items, ...(commands.length > 0 ? [list] : [])];
   let room = characters - parts.join('').length;
-  for (const diff of wishes.texts ? artefacts : []) {
+  for (const diff of options.texts ? artefacts : []) {
     const title = `<code>${diff.name}</code> ${formatDiffSize(diff)}`;
     const whole = renderCollapsedBlock(title, diff.patch);
     const part =
@@ -156,7 +156,7 @@ export function renderMarkdownBody(
   return parts.join('\n');
 }
 
-function renderListItems(comparison: Comparison, wishes: RenderOptions, characters: number): string {
+function renderListItems(comparison: Comparison, options: RenderOptions, characters: number): string {
   const toItem = (sentence: string): string => `- ${quoteForComment(truncateSentence(sentence))}`;
   const keepFirstItems = (items: readonly string[], room: number, indent = ''): readonly string[] => {
     const shown = takeLinesThatFit(items, room);
@@ -173,7 +173,7 @@ function renderListItems(comparison: Comparison, wishes: RenderOptions, characte
       : []),
   ];
   const sentences = keepFirstItems(
-    listSummarySentences(comparison, wishes).map(toItem),
+    listSummarySentences(comparison, options).map(toItem),
     characters - head.join('\n').length,
   );
   return `${[...head, ...sentences].join('\n')}\n`;

@@ -141,10 +141,10 @@ export function describeNewInexactDirectives(before: Plan, after: Plan): string[
     `${path} is ${fate === 'manual' ? 'a manual step' : fate}: ${reason}`;
   const known = new Set(before.fates.map(describeOutcome));
   const losses = new Set(after.fates.filter(({ fate }) => lossy.includes(fate)).map(describeOutcome));
-  const said = [...losses].filter((loss) => !known.has(loss));
-  const more = said.length - mostLosses;
+  const newLosses = [...losses].filter((loss) => !known.has(loss));
+  const more = newLosses.length - mostLosses;
   return [
-    ...said.slice(0, mostLosses),
+    ...newLosses.slice(0, mostLosses),
     ...(more > 0 ? [`${more} more directives are not translated exactly.`] : []),
   ].map(visibleLine);
 }
@@ -266,14 +266,14 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
  * reader of the changed commands.
  */
 function explainUnreportedScores(before: Plan, after: Plan): string[] {
-  const scoresOf = ({ constraints }: Plan) =>
+  const getUnreportedScores = ({ constraints }: Plan) =>
     new Map(
       constraints.flatMap((constraint) =>
         constraint.kind === 'unreported' ? [[constraint.id, constraint.score] as const] : [],
       ),
     );
-  const former = scoresOf(before);
-  const isOther = [...scoresOf(after)].some(([id, score]) => (former.get(id) ?? score) !== score);
+  const former = getUnreportedScores(before);
+  const isOther = [...getUnreportedScores(after)].some(([id, score]) => (former.get(id) ?? score) !== score);
   const same =
     'Constraints that end in -unreported get a new score. Their effect stays the same: a node does not take over VIPs from another node until its checks have reported.';
   return isOther ? [same] : [];
@@ -296,7 +296,7 @@ const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
 /** Lists changed resources, files and manual steps that no other sentence covers. */
 function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
-  const told = new Set(
+  const described = new Set(
     [before, after].flatMap((plan) => [
       ...reportChecks(plan).flatMap(({ id }) => [id, `${id}-clone`]),
       ...plan.instances.map(({ group }) => group),
@@ -306,7 +306,7 @@ function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanC
     [before, after].flatMap((plan) => contentsOf(plan).addresses.map(({ resource }) => resource)),
   );
   const isAlreadyDescribed = ({ kind, name, fields }: PlanChange) =>
-    told.has(name) ||
+    described.has(name) ||
     (addresses.has(name) && (kind !== 'changed' || fields.every(({ field }) => ownPlace.includes(field))));
   const rest = changes.filter(
     (change) => areas.includes(change.area) && !(change.area === 'resource' && isAlreadyDescribed(change)),

@@ -262,11 +262,11 @@ function EventSummary({ step }: { readonly step: SimulatedStep }) {
   const moved = step.groups.filter(({ keepalived, pacemaker }) =>
     [keepalived, pacemaker].some(({ sentence }) => !sentence.startsWith('keeps')),
   );
-  const told = moved.length > 0 ? moved : step.groups.slice(0, 1);
+  const described = moved.length > 0 ? moved : step.groups.slice(0, 1);
   return (
     <div class="event">
       <strong>{step.event}</strong>
-      {told.slice(0, shownGroups).map((group) => (
+      {described.slice(0, shownGroups).map((group) => (
         <GroupReaction key={group.group} {...group} />
       ))}
       {step.faults.map(({ summary, detail, help }) => (
@@ -274,7 +274,7 @@ function EventSummary({ step }: { readonly step: SimulatedStep }) {
           {detail} {help && `To fix this: ${help}.`}
         </p>
       ))}
-      {told.length > shownGroups && <p>and {told.length - shownGroups} more groups</p>}
+      {described.length > shownGroups && <p>and {described.length - shownGroups} more groups</p>}
     </div>
   );
 }

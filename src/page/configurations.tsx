@@ -19,7 +19,7 @@ import type { Translated } from './translated.ts';
 
 interface AddedFilesProps {
   readonly files: readonly PageFile[];
-  /** The browser did not let the page read a dropped directory. */
+  /** True if the browser did not let the page read a dropped directory. */
   readonly isRefused: boolean;
   readonly onAdd: (added: readonly PageFile[]) => void;
   readonly onNew: () => void;

@@ -171,17 +171,17 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
 /** Returns the nodes that use a file, and the command line arguments that would name the same nodes. */
 function assignNodesToFile(file: PageFile, index: number, isAlone: boolean) {
   const { path } = file;
-  const told = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
+  const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   const own = nodeNameOfFile(path);
   const around = isKeepalivedConf(path) ? nodeNameOfDirectory(`/${getFullPath(file)}`) : undefined;
-  const isUnnamed = isAlone && told.length !== 1 && around === undefined;
+  const isUnnamed = isAlone && typedNames.length !== 1 && around === undefined;
   const isTree = /(?:^|\/)etc\/keepalived\/[^/]+$/.test(path) || (!isUnnamed && isKeepalivedConf(path));
   const input = { path, absoluteIncludes: isTree ? 'own-tree' : 'this-machine' } as const;
-  const [name = own ?? around ?? `node${index + 1}`, ...others] = told;
+  const [name = own ?? around ?? `node${index + 1}`, ...others] = typedNames;
   if (isUnnamed && others.length > 0)
     return {
-      nodes: told.map((each): NodeInput => ({ ...input, name: each, named: true })),
-      words: [`--nodes=${told.join(',')}`, path],
+      nodes: typedNames.map((each): NodeInput => ({ ...input, name: each, named: true })),
+      words: [`--nodes=${typedNames.join(',')}`, path],
     };
   const word = isUnnamed || name === own ? path : `${name}=${path}`;
   return { nodes: [{ ...input, name, named: !isUnnamed }], words: [word] };

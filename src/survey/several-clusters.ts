@@ -32,7 +32,7 @@ export function reportSeveralClusters(
 export function putSeveralClustersFirst(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [
     ...diagnostics.filter(isAboutSeveralClusters),
-    ...diagnostics.filter((said) => !isAboutSeveralClusters(said)),
+    ...diagnostics.filter((diagnostic) => !isAboutSeveralClusters(diagnostic)),
   ];
 }
 

@@ -59,7 +59,7 @@ const changes: Readonly<Record<string, Change>> = {
           : { ...object, stopped: createStoppedService(object.asks) },
       ),
     ),
-  // A sync group follows the preference of its first instance.
+  // All instances of a sync group get the priority and preemption of its first instance.
   KP306: (group) => overrideMemberSettings(group, ({ members: [first] }) => preferenceOf(first)),
   KP421: (group) =>
     overrideMemberSettings(group, (contender) => ({ tracked: mergeTrackedObjects(contender) })),

@@ -61,7 +61,7 @@ export function buildVerificationReport(
   );
   const agrees = reported.every(({ announced }) => announced);
   const notCompared = ['KP158', 'KP213', 'KP215', 'KP222'].filter((code) =>
-    diagnostics.some((said) => said.code === code),
+    diagnostics.some((diagnostic) => diagnostic.code === code),
   );
   const counts = {
     scenarios,
@@ -206,14 +206,14 @@ function renderDifference({
   const places = lines.slice(0, mostLines).map(lineOf);
   const more = lines.length > mostLines ? ` and ${lines.length - mostLines} more` : '';
   const where = `${announced ? 'announced at' : 'decided by'} ${places.join(', ')}${more}`;
-  const said = [
+  const details = [
     scenarios === 0
       ? 'not simulated'
       : `seen in ${formatCount(scenarios, 'scenario')}; the shortest one is shown`,
     ...(places.length > 0 ? [where] : []),
     ...fates.slice(0, 3).map(({ path, fate, reason }) => `${fate}: ${path}: ${reason}`),
   ];
-  return `\n${[`${title}: ${sentence}`, ...said].join('\n   ')}`;
+  return `\n${[`${title}: ${sentence}`, ...details].join('\n   ')}`;
 }
 
 function formatCount(count: number, what: string): string {

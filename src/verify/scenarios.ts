@@ -36,11 +36,11 @@ export interface ScenarioWishes {
  * sets if there are few, and then random sequences. The same options always give the same scenarios.
  * @returns the scenarios, and the number of two-failure scenarios that were left out
  */
-export function chooseScenarios(groups: readonly ElectionGroup[], wishes: ScenarioWishes) {
-  const { count, most = Number.POSITIVE_INFINITY, seed } = wishes;
+export function chooseScenarios(groups: readonly ElectionGroup[], options: ScenarioWishes) {
+  const { count, most = Number.POSITIVE_INFINITY, seed } = options;
   const random = createRandomGenerator(seed);
   const all = removeDuplicates([...changesOf(groups), ...listUntrackedLinkFailures(groups)]);
-  const changes = wishes.changes === undefined ? all : shuffleList(all, random).slice(0, wishes.changes);
+  const changes = options.changes === undefined ? all : shuffleList(all, random).slice(0, options.changes);
   const alone = listSingleFailureScenarios(changes);
   const two = listDoubleFailureScenarios(changes);
   const room = Math.max(0, most - alone.length);

@@ -52,7 +52,7 @@ function buildProgramEnvironment(env: Environment): Environment {
  * Loads child_process on demand, because only `verify` needs it. The name has no `node:` prefix, so the build does not
  * replace the module.
  */
-// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process, for commander's sake
+// biome-ignore lint/style/useNodejsImportProtocol: the build replaces node:child_process with an empty module
 const importChildProcess = () => import('child_process');
 
 /** Returns a function that runs external programs with the given environment. */
@@ -64,8 +64,8 @@ export function createProgramRunner(env: Environment): RunProgram {
       const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
         const Problem = error.code === 'ENOENT' ? ProgramMissing : ProgramFailed;
-        const said = stderr || stdout || error.message;
-        reject(new Problem(`${program} ${words.join(' ')}: ${said.trim()}`));
+        const output = stderr || stdout || error.message;
+        reject(new Problem(`${program} ${words.join(' ')}: ${output.trim()}`));
       };
       const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024, env: environment } as const;
       execFile(program, [...words], options, handleExit);
@@ -99,7 +99,7 @@ interface Change {
   /** A node that has just started, and whose checks have not reported yet. */
   readonly silent?: string;
   /** The nodes whose attributes are updated. */
-  readonly told?: readonly string[];
+  readonly updated?: readonly string[];
 }
 
 /**
@@ -196,11 +196,11 @@ export class CrmSimulation implements Scheduler {
     const from = before as SimulatedState;
     if (event.kind === 'returns') {
       const early = await this.settleAllParts(from, conditions, { quorate, silent: event.node });
-      const state = await this.settleAllParts(early, conditions, { quorate, told: [event.node] });
+      const state = await this.settleAllParts(early, conditions, { quorate, updated: [event.node] });
       return { ...(await this.settleServices(state, quorate)), early: early.placements };
     }
     const flag = event.kind === 'dies' ? '--node-fail' : event.kind === 'leaves' ? '--node-down' : undefined;
-    const change = flag === undefined ? { told: [event.node] } : { injected: [flag, event.node] };
+    const change = flag === undefined ? { updated: [event.node] } : { injected: [flag, event.node] };
     return this.settleServices(await this.settleAllParts(from, conditions, { quorate, ...change }), quorate);
   }
 
@@ -215,9 +215,9 @@ export class CrmSimulation implements Scheduler {
   ): Promise<SimulatedState> {
     const changed = left > 0 && this.running.applyServiceChanges(state);
     if (!changed) return state;
-    const told = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
+    const updated = this.small.plan.nodes.map(({ name }) => name).filter((name) => !changed.away.has(name));
     return this.settleServices(
-      await this.settleAllParts(state, changed, { quorate, told }),
+      await this.settleAllParts(state, changed, { quorate, updated }),
       quorate,
       left - 1,
     );
@@ -241,7 +241,7 @@ export class CrmSimulation implements Scheduler {
   private settlePart(
     { part, file: from, placements }: PartState,
     conditions: Conditions,
-    { quorate, injected = [], silent, told = [] }: Change,
+    { quorate, injected = [], silent, updated = [] }: Change,
   ): Promise<PartState> {
     const getNodeAttributes = (node: string) => {
       const known = node === silent ? part.watched.filter(({ isCounted }) => isCounted) : part.watched;
@@ -255,7 +255,7 @@ export class CrmSimulation implements Scheduler {
     const simulateChange = async (): Promise<PartState> => {
       let cib = readFileSync(from, 'utf8');
       if (silent !== undefined) cib = bringNodeBackOnline(cib, silent, getNodeAttributes(silent));
-      for (const node of told) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
+      for (const node of updated) cib = setNodeAttributes(cib, node, getNodeAttributes(node));
       return { ...(await this.simulate(cib, part.plan, injected, quorate)), part };
     };
     const state = part.states.get(key) ?? simulateChange();
