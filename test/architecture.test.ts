@@ -1,31 +1,7 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { posix } from 'node:path';
-import ts from 'typescript';
+import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupedBy } from '../grammar/source/grouped.ts';
-
-const root = new URL('../', import.meta.url);
-
-interface SourceFile {
-  readonly path: string;
-  readonly text: string;
-}
-
-interface Import {
-  readonly from: string;
-  /** A path in the project, or the name of a package. */
-  readonly to: string;
-  readonly typeOnly: boolean;
-}
-
-function filesOf(folder: string, suffix: string): SourceFile[] {
-  return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith(suffix))
-    .map((name) => posix.join(folder, name))
-    .filter((path) => statSync(new URL(path, root)).isFile())
-    .sort()
-    .map((path) => ({ path, text: readFileSync(new URL(path, root), 'utf8') }));
-}
+import { filesOf, importsOf, root } from './source-files.ts';
 
 const product = [...filesOf('grammar', '.ts'), ...filesOf('src', '.ts'), ...filesOf('src', '.tsx')];
 const tests = filesOf('test', '.ts');
@@ -34,39 +10,6 @@ const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => filesOf('build', suffix
 
 /** What runs anywhere: everything but the command line and the page. */
 const core = product.filter(({ path }) => !/^src\/(?:cli|page)\//.test(path));
-
-function importsOf({ path, text }: SourceFile): Import[] {
-  const found: Import[] = [];
-  const add = (specifier: string, typeOnly: boolean) => {
-    const to = specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : specifier;
-    found.push({ from: path, to, typeOnly });
-  };
-  const visit = (node: ts.Node): void => {
-    const isImport = ts.isImportDeclaration(node);
-    if ((isImport || ts.isExportDeclaration(node)) && node.moduleSpecifier) {
-      const clause = isImport ? node.importClause : node.exportClause;
-      const whole = isImport ? node.importClause?.isTypeOnly : node.isTypeOnly;
-      add((node.moduleSpecifier as ts.StringLiteral).text, whole === true || namesOnlyTypes(clause));
-    } else if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) {
-      add((node.argument.literal as ts.StringLiteral).text, true);
-    } else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
-      const [specifier] = node.arguments;
-      if (specifier && ts.isStringLiteral(specifier)) add(specifier.text, false);
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(ts.createSourceFile(path, text, ts.ScriptTarget.ESNext));
-  return found;
-}
-
-/** `{ type A, type B }`: erased, although the statement itself is not marked. */
-function namesOnlyTypes(clause: ts.ImportClause | ts.NamedExportBindings | undefined): boolean {
-  if (!clause) return false;
-  if (ts.isImportClause(clause) && clause.name) return false;
-  const names = ts.isImportClause(clause) ? clause.namedBindings : clause;
-  if (!names || !(ts.isNamedImports(names) || ts.isNamedExports(names))) return false;
-  return names.elements.every((element) => element.isTypeOnly);
-}
 
 const imports = product.flatMap(importsOf);
 

@@ -44,10 +44,10 @@ node_preflight() { # VARIABLES
   done
   for name in $links; do
     if [[ $(ip -d addr show to "${name#addr=}") =~ \ master\ ([^ ]+).*\ vrf_slave\  ]]; then
-      echo "warn ${name#addr=} is in the VRF ${BASH_REMATCH[1]}. Corosync has no setting for VRFs, so nodes that reach" \
-        "each other only there cannot form a cluster. Give the nodes addresses outside the VRF for the cluster, or run" \
-        "Corosync in it on every node: systemctl edit corosync with the lines [Service], ExecStart= and" \
-        "ExecStart=/usr/sbin/ip vrf exec ${BASH_REMATCH[1]} /usr/sbin/corosync -f."
+      echo "warn ${name#addr=} is in the VRF ${BASH_REMATCH[1]}. Corosync has no setting for VRFs, so nodes that can" \
+        "reach each other only in the VRF cannot form a cluster. Give the nodes addresses outside the VRF for the cluster." \
+        "Alternatively, run Corosync in the VRF: on every node, run systemctl edit corosync and enter the lines" \
+        "[Service], ExecStart= and ExecStart=/usr/sbin/ip vrf exec ${BASH_REMATCH[1]} /usr/sbin/corosync -f."
     fi
   done
   if ((${#needed_files[@]} > 0)); then node_check_needed_files; fi

@@ -23,7 +23,7 @@ describe('the outcome of preempt_delay', () => {
       { lb1: node(200, tracking, script), lb2: node(150, tracking, script) },
       /only a weight/,
     ],
-    ['there is a third node', { lb1: node(200), lb2: node(150), lb3: node(100) }, /another node takes over/],
+    ['there is a third node', { lb1: node(200), lb2: node(150), lb3: node(100) }, /a third node takes over/],
     [
       'the best node has nopreempt',
       { lb1: node(200, 'nopreempt'), lb2: node(150, 'preempt_delay 60'), lb3: node(100, '') },

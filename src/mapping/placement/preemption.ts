@@ -30,7 +30,7 @@ export const preemption: Rule = {
   apply({ groups }) {
     return groups.map((group) => {
       const { sticky, exact } = decideStickiness(group);
-      const stickiness = sticky ? stickinessOf(group) : 0;
+      const stickiness = sticky ? computeStickiness(group) : 0;
       const mixture = exact ? undefined : explainMixedPreemption(group, sticky);
       const atStart = findMembersPreemptingAtStart(group);
       const starting = new Set(atStart.map(({ configured }) => configured));
@@ -76,7 +76,7 @@ function reportFailbackAtStart({ configured, node }: MemberOf<VrrpInstance>): Di
  * sum over all members of the group must stay below 1000000, which means INFINITY and would block `pcs
  * resource move` (measured).
  */
-function stickinessOf(group: MovingGroup): number {
+function computeStickiness(group: MovingGroup): number {
   const { effects } = trackingOf(group.source);
   const weights = group.nodes.map((node) => computeWeightRange(effects, node));
   const reach = weights.reduce((sum, weight) => sum + weight.reach, 0);

@@ -1,0 +1,61 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { posix } from 'node:path';
+import ts from 'typescript';
+
+export const root = new URL('../', import.meta.url);
+
+interface SourceFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+interface Import {
+  readonly from: string;
+  /** A path in the project, or the name of a package. */
+  readonly to: string;
+  readonly typeOnly: boolean;
+}
+
+/** Reads all files below a folder of the project whose names end with the suffix. */
+export function filesOf(folder: string, suffix: string): SourceFile[] {
+  return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => posix.join(folder, name))
+    .filter((path) => statSync(new URL(path, root)).isFile())
+    .sort()
+    .map((path) => ({ path, text: readFileSync(new URL(path, root), 'utf8') }));
+}
+
+/** Lists the static and dynamic imports of a file, including its re-exports. */
+export function importsOf({ path, text }: SourceFile): Import[] {
+  const found: Import[] = [];
+  const add = (specifier: string, typeOnly: boolean) => {
+    const to = specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : specifier;
+    found.push({ from: path, to, typeOnly });
+  };
+  const visit = (node: ts.Node): void => {
+    const isImport = ts.isImportDeclaration(node);
+    if ((isImport || ts.isExportDeclaration(node)) && node.moduleSpecifier) {
+      const clause = isImport ? node.importClause : node.exportClause;
+      const whole = isImport ? node.importClause?.isTypeOnly : node.isTypeOnly;
+      add((node.moduleSpecifier as ts.StringLiteral).text, whole === true || namesOnlyTypes(clause));
+    } else if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) {
+      add((node.argument.literal as ts.StringLiteral).text, true);
+    } else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
+      const [specifier] = node.arguments;
+      if (specifier && ts.isStringLiteral(specifier)) add(specifier.text, false);
+    }
+    ts.forEachChild(node, visit);
+  };
+  visit(ts.createSourceFile(path, text, ts.ScriptTarget.ESNext));
+  return found;
+}
+
+/** True if a clause such as `{ type A, type B }` names only types, although the statement is not marked as type-only. */
+function namesOnlyTypes(clause: ts.ImportClause | ts.NamedExportBindings | undefined): boolean {
+  if (!clause) return false;
+  if (ts.isImportClause(clause) && clause.name) return false;
+  const names = ts.isImportClause(clause) ? clause.namedBindings : clause;
+  if (!names || !(ts.isNamedImports(names) || ts.isNamedExports(names))) return false;
+  return names.elements.every((element) => element.isTypeOnly);
+}
