@@ -127,7 +127,7 @@ function describePacemakerOutcome(path: readonly string[], { until }: DirectiveS
   const words = wayOut === undefined ? [reason] : [reason, `Workaround: ${wayOut}`];
   const ends = listPossibleOutcomes(path)
     .join(', ')
-    .replace(/, ([^,]+)$/, ' or $1, depending on the configuration');
+    .replace(/, ([^,]+)$/, ' or $1, depending on its use');
   return ['', `In Pacemaker: ${ends}`, ...words.flatMap((text) => wrapAndIndent(text))];
 }
 

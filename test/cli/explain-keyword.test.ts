@@ -11,9 +11,9 @@ describe('kp2pcm explain with a keyword', () => {
     expect(stdout).toMatch(/^ {2}Range {5}1\.\.255$/m);
     expect(stdout).toMatch(/^ {2}Default {3}100; 255 if state MASTER was given$/m);
     expect(stdout).toMatch(/^ {2}Repeated {2}the last one is used$/m);
-    expect(stdout).toMatch(/^ {2}Known {5}since 1\.2\.1 or before$/m);
+    expect(stdout).toMatch(/^ {2}Releases {2}since 1\.2\.1 or before$/m);
     expect(stdout).toMatch(
-      /^In Pacemaker: exact, equivalent, approximate or not-needed, depending on the configuration\n {2}The node with the highest priority /m,
+      /^In Pacemaker: exact, equivalent, approximate or not-needed, depending on its use\n {2}The node with the highest priority /m,
     );
     expect(exitCode).toBe(0);
   });
@@ -45,7 +45,7 @@ describe('kp2pcm explain with a keyword', () => {
 
   test('tells of an old spelling what it is the same as, and of that one its old spelling', async () => {
     expect((await kp2pcm(['explain', 'lvs_sched'])).stdout).toMatch(/^ {2}Same as {3}lb_algo$/m);
-    expect((await kp2pcm(['explain', 'lb_algo'])).stdout).toMatch(/^ {2}Also {6}lvs_sched$/m);
+    expect((await kp2pcm(['explain', 'lb_algo'])).stdout).toMatch(/^ {2}Aliases {3}lvs_sched$/m);
   });
 
   test.each([

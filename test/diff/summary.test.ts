@@ -63,7 +63,7 @@ test('a plan of 0.2.0, whose monitors were the checks, is read with its own agen
     return value;
   }) as Plan;
   expect(summarizeChanges(former, now, comparePlans(former, now))).toEqual([
-    'interface-eth0 is a new check (link of eth0, at once): VI_WEB: cannot run where eth0 has no link.',
+    'interface-eth0 is a new check (link of eth0, on every change): VI_WEB: cannot run where eth0 has no link.',
     'link-eth0 is no longer checked.',
     'If a node fails, its VIPs are up on another node after about 3.1 s, as before.',
   ]);

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { emitPlan, emitReport } from '../../src/emit/report.ts';
-import { explainQuorum } from '../../src/emit/report-quorum.ts';
 import { emitScripts } from '../../src/emit/scripts.ts';
 import type { Fate, Plan, PlanInstance } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
@@ -229,24 +228,6 @@ test('a command between backticks stays a code span, and nothing else of Markdow
 });
 
 describe('quorum', () => {
-  test.each([
-    ['ignore', 2, /every partition activates all VIPs/, /starts alone activates the VIPs/],
-    ['ignore', 3, /every partition activates all VIPs/, /starts alone activates the VIPs/],
-    ['stop', 2, /both keep quorum/, /until both nodes are up and in contact/],
-    ['stop', 3, /at least 2 of the 3 nodes/, /until 2 of the 3 nodes are up/],
-    ['stop', 4, /at least 3 of the 4 .* two equal halves, all VIPs are down/, /until 3 of the 4/],
-    ['freeze', 3, /starts nothing new/, /until 2 of the 3/],
-    ['suicide', 3, /Fencing is off here/, /until 2 of the 3/],
-    ['demote', 5, /at least 3 of the 5/, /until 3 of the 5/],
-  ] as const)(
-    '%s with %i nodes: a partition and the start of a single node are explained',
-    (policy, count, partition, singleNodeStart) => {
-      const story = explainQuorum({ quorumPolicy: policy, fencing: 'none' }, count);
-      expect(story.partition).toMatch(partition);
-      expect(story.singleNodeStart).toMatch(singleNodeStart);
-    },
-  );
-
   test('with three nodes somebody has to accept that a minority has no address, unless it keeps them', () => {
     const three = planNamed('three nodes');
     const said = 'If fewer than 2 of the 3 nodes are up, all VIPs are down.';
@@ -370,7 +351,7 @@ describe('the first page', () => {
     const [, list = ''] = /every node needs (.*?) \(/.exec(firstPageOf(pair)) ?? [];
     expect(list).toContain('pacemaker, ');
     const [script] = emitScripts(pair, ['migrate.sh']);
-    const installed = script?.text.match(/^ *debian_(?:has |packages=).*/gm)?.join('\n');
+    const installed = script?.text.match(/^ *needs_debian_packages .*/gm)?.join('\n');
     for (const name of list.split(', ')) expect(installed).toContain(name);
   });
 

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { explainQuorum } from '../../src/emit/report-quorum.ts';
+
+test.each([
+  ['ignore', 2, /every partition activates all VIPs/, /starts alone activates the VIPs/],
+  ['ignore', 3, /every partition activates all VIPs/, /starts alone activates the VIPs/],
+  ['stop', 2, /both keep quorum/, /until both nodes are up and in contact/],
+  ['stop', 3, /at least 2 of the 3 nodes/, /until 2 of the 3 nodes are up/],
+  ['stop', 4, /at least 3 of the 4 .* two equal halves, all VIPs are down/, /until 3 of the 4/],
+  ['freeze', 3, /starts nothing new/, /until 2 of the 3/],
+  ['suicide', 3, /Fencing is off here/, /until 2 of the 3/],
+  ['demote', 5, /at least 3 of the 5/, /until 3 of the 5/],
+] as const)(
+  '%s with %i nodes: a partition and the start of a single node are explained',
+  (policy, count, partition, singleNodeStart) => {
+    const story = explainQuorum({ quorumPolicy: policy, fencing: 'none' }, count);
+    expect(story.partition).toMatch(partition);
+    expect(story.singleNodeStart).toMatch(singleNodeStart);
+  },
+);
