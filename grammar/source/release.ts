@@ -73,7 +73,10 @@ export const changedReleases: readonly Release[] = [
 ];
 
 /** Returns the range of releases that read a configuration in the same way as the given release. */
-export function releasesAlike(release: Release): { readonly from: Release; readonly before?: Release } {
+export function findEquivalentReleases(release: Release): {
+  readonly from: Release;
+  readonly before?: Release;
+} {
   const from = changedReleases.findLast((change) => isAtLeast(release, change)) ?? '0.0.0';
   const before = changedReleases.find((change) => !isAtLeast(release, change));
   return { from, ...(before && { before }) };

@@ -10,7 +10,7 @@ import { renderGitAttributes } from '../emit/git-attributes.ts';
 import { countOutcomes, groupOutcomesByReason, summariseOutcomes } from '../emit/report-outcomes.ts';
 import { checksumOf } from '../emit/scripts.ts';
 import { emitTarget } from '../emit/target.ts';
-import { isNotAsWritten } from '../keepalived/not-as-written.ts';
+import { isAboutMisreadLine } from '../keepalived/not-as-written.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeNodes, initCompanion } from '../translate.ts';
 import { type Artefact, artefactNames, targetNames } from '../translation.ts';
@@ -111,7 +111,7 @@ function reportInexactTranslation(plan: Plan, said: readonly Diagnostic[]): Diag
     [fates.get('approximate') ?? 0, 'approximate'],
     [fates.get('manual') ?? 0, 'to be done manually'],
     [fates.get('unknown') ?? 0, 'unknown'],
-    [said.filter(isNotAsWritten).length, 'not used as written'],
+    [said.filter(isAboutMisreadLine).length, 'not used as written'],
     [
       said.filter(({ code }) => doubtfulIncludes.has(code)).length,
       'with included files that are missing or uncertain',

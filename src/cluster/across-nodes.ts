@@ -1,4 +1,10 @@
-import { type Diagnostic, type Note, placeKey, report, type Span } from '../../grammar/source/diagnostic.ts';
+import {
+  type Diagnostic,
+  type Note,
+  positionKeyOf,
+  report,
+  type Span,
+} from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import { comparesAdvertAddresses, ownerYieldsToOtherOwner, startsAsMaster } from '../keepalived/election.ts';
 import { ownerPriority } from '../keepalived/instances/vrrp-instance.ts';
@@ -92,7 +98,7 @@ function readEffectiveAuthentication(member: Member, configurations: readonly No
   const isKnown = (kind === 'PASS' || kind === 'AH') && configured.version.value === 2;
   if (!pass || !isKnown || configured.strict.value) return { node, type: 'none', password: '', at };
   const passwords = configurations.find((configuration) => configuration.node === node)?.passwords;
-  const bytes = new TextEncoder().encode(passwords?.get(placeKey(argumentSpan(pass))) ?? '').slice(0, 8);
+  const bytes = new TextEncoder().encode(passwords?.get(positionKeyOf(argumentSpan(pass))) ?? '').slice(0, 8);
   return { node, type: kind, password: bytes.join(' '), at };
 }
 

@@ -6,10 +6,10 @@ import {
   type Conditions,
   type Contender,
   comparesAdvertAddresses,
+  computeMasterDownTimeMs,
   countedObjects,
   type ElectionGroup,
   type ElectionMember,
-  masterDownMs,
   ownerYieldsToOtherOwner,
   settle,
   startsAsMaster,
@@ -137,7 +137,7 @@ function markStoppedChecks(contender: Contender, stoppedChecks: readonly Stopped
   if (stoppedChecks.length === 0) return contender;
   const { members, syncGroup } = contender;
   const blocks = new Set([...members, ...(syncGroup ? [syncGroup] : [])].map(({ from: [block] }) => block));
-  const longestMs = Math.min(...members.map((member) => masterDownMs(member, member.priority)));
+  const longestMs = Math.min(...members.map((member) => computeMasterDownTimeMs(member, member.priority)));
   const takesAtStart = members.some((member) => member.takesAtStart);
   const markIfStopped = (object: TrackedObject): TrackedObject => {
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);

@@ -1,6 +1,10 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { toJsonDiagnostic } from '../diagnostics/render-for-programs.ts';
-import { type MadeInterface, macText, virtualInterfacesOf } from '../keepalived/instances/interfaces.ts';
+import {
+  formatMacAddress,
+  type MadeInterface,
+  virtualInterfacesOf,
+} from '../keepalived/instances/interfaces.ts';
 import type { Checker } from '../keepalived/lvs/checker.ts';
 import type { VirtualServer } from '../keepalived/lvs/virtual-server.ts';
 import type { CheckDefaults, Forwarding, VirtualServerGroup } from '../keepalived/lvs/virtual-service.ts';
@@ -292,7 +296,7 @@ function instanceToJson(
       ? {
           ...pickFields(virtualInterface, 'kind', 'name'),
           device: made?.name ?? null,
-          mac: virtualInterface.mac ? macText(virtualInterface.mac, virtualRouterId.value) : null,
+          mac: virtualInterface.mac ? formatMacAddress(virtualInterface.mac, virtualRouterId.value) : null,
           ...pickFields(virtualInterface, 'address', 'prefixLength', 'mode', 'sendsFromBase'),
         }
       : null,

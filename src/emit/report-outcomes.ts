@@ -1,4 +1,4 @@
-import { placeKey } from '../../grammar/source/diagnostic.ts';
+import { positionKeyOf } from '../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../grammar/source/grouped.ts';
 import {
   type Constraint,
@@ -83,9 +83,11 @@ export function formatSourceLines(places: readonly Place[]): string {
  * the report already lists its directives as approximate.
  */
 export function reportApproximations(plan: Plan) {
-  const told = new Set(plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [placeKey(fate)] : [])));
+  const told = new Set(
+    plan.fates.flatMap((fate) => (fate.fate === 'approximate' ? [positionKeyOf(fate)] : [])),
+  );
   const isAlreadyListed = ({ from }: Origin) =>
-    from.length > 0 && from.every((place) => told.has(placeKey(place)));
+    from.length > 0 && from.every((place) => told.has(positionKeyOf(place)));
   const found = listElementOrigins(plan).filter(
     ([, origin]) => origin.fidelity === 'approximate' && !isAlreadyListed(origin),
   );

@@ -1,5 +1,5 @@
 import { groupedBy } from '../../grammar/source/grouped.ts';
-import { releasesAlike } from '../../grammar/source/release.ts';
+import { findEquivalentReleases } from '../../grammar/source/release.ts';
 import { contentsOf } from '../plan/contents.ts';
 import type { AttributeRule, Plan } from '../plan/plan.ts';
 import { type CommandWord, createNodeArgumentBuilder } from './command-words.ts';
@@ -127,7 +127,7 @@ export function listPlanFacts(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;
   const { addresses, primitives } = contentsOf(plan);
   const word = createNodeArgumentBuilder(nodes);
-  const alike = release && releasesAlike(release);
+  const alike = release && findEquivalentReleases(release);
   const wanted = groupedBy(scripts, ({ user = '', group = '', access, path }) =>
     JSON.stringify([user, group, access, path]),
   );

@@ -34,7 +34,11 @@ export type ClusterEvent =
   | { readonly kind: 'writes'; readonly node: string; readonly object: ObjectName; readonly value: number };
 
 /** Returns the number in a tracked file. For any other tracked object, returns 1 for success and 0 for failure. */
-export function stateOf({ unusual, stopped }: Conditions, node: string, object: ObjectName): number {
+export function getTrackedObjectState(
+  { unusual, stopped }: Conditions,
+  node: string,
+  object: ObjectName,
+): number {
   const key = objectKey(node, object);
   return stopped?.has(key) ? 0 : (unusual.get(key) ?? (object.kind === 'file' ? 0 : 1));
 }
@@ -194,7 +198,7 @@ export function countedObjects(contender: Contender, member: ElectionMember): re
 }
 
 /** Returns the effect of one tracked object on an instance: a change of priority, or `fault`. */
-export function adjustmentOf(
+export function priorityAdjustmentOf(
   { kind, weight, reverse }: Pick<TrackedObject, 'kind' | 'weight' | 'reverse'>,
   state: number,
 ): number | 'fault' {
@@ -211,7 +215,10 @@ export function adjustmentOf(
 
 function listPriorityAdjustments(contender: Contender, member: ElectionMember, conditions: Conditions) {
   return countedObjects(contender, member).map((object) =>
-    adjustmentOf(object, object.isNeverUp ? 0 : stateOf(conditions, contender.node, object)),
+    priorityAdjustmentOf(
+      object,
+      object.isNeverUp ? 0 : getTrackedObjectState(conditions, contender.node, object),
+    ),
   );
 }
 
@@ -223,7 +230,7 @@ export function isInFault(contender: Contender, conditions: Conditions): boolean
 }
 
 /** Returns the configured priority of an instance, followed by the current adjustments from its tracked objects. */
-export function priorityTerms(
+export function listPriorityTerms(
   contender: Contender,
   member: ElectionMember,
   conditions: Conditions,
@@ -240,7 +247,7 @@ export function effectivePriority(
   conditions: Conditions,
 ): number {
   if (isAddressOwner(member)) return ownerPriority;
-  const total = priorityTerms(contender, member, conditions).reduce((sum, term) => sum + term, 0);
+  const total = listPriorityTerms(contender, member, conditions).reduce((sum, term) => sum + term, 0);
   return clamps === false ? total : Math.max(1, Math.min(254, total));
 }
 
@@ -273,13 +280,13 @@ export function ownerYieldsToOtherOwner(release: Release): boolean {
 type SelfStoppedCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
 /** Returns all objects that the instances of a contender, or their sync group, track. */
-export function trackedBy({ members, syncGroup }: Contender): readonly TrackedObject[] {
+export function listTrackedObjects({ members, syncGroup }: Contender): readonly TrackedObject[] {
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
 /** Returns the checks that certainly test a service which the contender's own notify scripts stop. */
 function findSelfStoppedChecks(contender: Contender): SelfStoppedCheck[] {
-  return trackedBy(contender).filter(
+  return listTrackedObjects(contender).filter(
     (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
 }
@@ -299,7 +306,7 @@ export function stopsServices({ contenders }: ElectionGroup): boolean {
  * on a master. Nothing restarts it in BACKUP or FAULT, so a node that the check has put into FAULT stays there.
  * @param when - With `at once`, only the checks that fail before a backup can become master are added.
  */
-export function stoppedServices(
+export function findChecksOfStoppedServices(
   group: ElectionGroup,
   conditions: Conditions,
   masters: readonly number[],
@@ -319,7 +326,7 @@ export function stoppedServices(
   return stopped;
 }
 
-export function isSame(
+export function areSetsEqual(
   one: ReadonlySet<string> = new Set(),
   other: ReadonlySet<string> = new Set(),
 ): boolean {
@@ -330,7 +337,7 @@ export function isSame(
  * Returns the checks whose service is still stopped after an event. A service counts as started again when its check
  * has recovered or its node has come back.
  */
-export function stillStopped(
+export function filterStillStoppedChecks(
   stopped: ReadonlySet<string> = new Set(),
   before: Conditions,
   now: Conditions,
@@ -349,7 +356,7 @@ export function stillStopped(
  * scripts have stopped, and those that the scripts of other groups have stopped.
  * @param own - The checks whose service the group's own notify scripts had stopped before the event.
  */
-export function conditionsFor(
+export function computeGroupConditions(
   { contenders }: ElectionGroup,
   own: ReadonlySet<string> | undefined,
   now: Conditions,
@@ -357,12 +364,12 @@ export function conditionsFor(
 ): Conditions {
   if (!now.stopped && !own) return now;
   const others = contenders.flatMap((contender) =>
-    trackedBy(contender).flatMap((object) =>
+    listTrackedObjects(contender).flatMap((object) =>
       object.stopped?.isOwn === false ? objectKey(contender.node, object) : [],
     ),
   );
   const ofOthers = others.filter((key) => now.stopped?.has(key));
-  return { ...now, stopped: new Set([...stillStopped(own, before, now), ...ofOthers]) };
+  return { ...now, stopped: new Set([...filterStillStoppedChecks(own, before, now), ...ofOthers]) };
 }
 
 /** The settings of an instance that determine its VRRP timers. */
@@ -372,7 +379,7 @@ type Timers = Pick<ElectionMember, 'version' | 'advertIntervalMs' | 'downTimerAd
  * Returns the VRRP skew time, which makes a lower priority wait longer. It is (256 − priority) / 256, in seconds for
  * VRRP 2 and in advert intervals for VRRP 3.
  */
-export function skewMs(
+export function computeSkewTimeMs(
   { version, advertIntervalMs }: Pick<Timers, 'version' | 'advertIntervalMs'>,
   priority: number,
 ): number {
@@ -381,8 +388,8 @@ export function skewMs(
 }
 
 /** Returns how long a backup waits for an advert before it takes over, based on its own advert interval. */
-export function masterDownMs(timers: Timers, priority: number): number {
-  return timers.downTimerAdverts * timers.advertIntervalMs + skewMs(timers, priority);
+export function computeMasterDownTimeMs(timers: Timers, priority: number): number {
+  return timers.downTimerAdverts * timers.advertIntervalMs + computeSkewTimeMs(timers, priority);
 }
 
 /** The indexes of the contenders that are master, in ascending order. */
@@ -416,10 +423,11 @@ export function settle(
   options: SettleOptions = {},
 ): readonly Settled[] {
   if (!stopsServices(group)) return runElection(group, conditions, before, options);
-  const ready = { ...conditions, stopped: stoppedServices(group, conditions, before, 'at once') };
+  const ready = { ...conditions, stopped: findChecksOfStoppedServices(group, conditions, before, 'at once') };
   return runElection(group, ready, before, options).flatMap((end) => {
-    const stopped = stoppedServices(group, ready, end.masters);
-    if (end.masters.join() === before.join() && isSame(stopped, ready.stopped)) return { ...end, stopped };
+    const stopped = findChecksOfStoppedServices(group, ready, end.masters);
+    if (end.masters.join() === before.join() && areSetsEqual(stopped, ready.stopped))
+      return { ...end, stopped };
     // Notify scripts have started or stopped services. That changes the priorities, so the election runs again.
     return settle(group, { ...ready, stopped }, end.masters).map((later) => ({
       ...later,
@@ -551,8 +559,10 @@ class ElectionRound {
     const members = [...(this.entries[index]?.members.values() ?? [])];
     return Math.max(
       ...members.map(({ member, priority }) => {
-        if (preempts) return member.preemptDelayMs + masterDownMs(member, priority);
-        return this.options.saidGoodbye ? skewMs(member, priority) : masterDownMs(member, priority);
+        if (preempts) return member.preemptDelayMs + computeMasterDownTimeMs(member, priority);
+        return this.options.saidGoodbye
+          ? computeSkewTimeMs(member, priority)
+          : computeMasterDownTimeMs(member, priority);
       }),
     );
   }

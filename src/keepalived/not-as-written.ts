@@ -41,7 +41,7 @@ const refused = codesOf(
 );
 
 /** True if the message is about a line that Keepalived does not use as written. */
-export function isNotAsWritten({ code, suggestion }: Diagnostic): boolean {
+export function isAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
   // This code covers two cases. Keepalived refuses a netmask, which has a suggestion, but accepts a missing prefix
   // length.
   return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);

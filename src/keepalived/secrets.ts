@@ -1,5 +1,5 @@
 import { type ConfigurationAst, type Directive, mapDirectives, type Word } from '../../grammar/ast/nodes.ts';
-import { placeKey } from '../../grammar/source/diagnostic.ts';
+import { positionKeyOf } from '../../grammar/source/diagnostic.ts';
 
 /** The text that replaces every password, so that no later stage can print one. */
 export const maskedSecret = '********';
@@ -34,7 +34,7 @@ function maskDirective(directive: Directive, block: string, secrets: Map<string,
   const from = secretKeyword.test(block) ? 0 : keyword < 0 ? words.length : keyword + 1;
   if (from >= words.length) return directive;
   const masked = words.map((word, index) => {
-    if (index >= from) secrets.set(placeKey(word.span), word.value);
+    if (index >= from) secrets.set(positionKeyOf(word.span), word.value);
     return index < from ? word : { ...word, value: maskedSecret };
   });
   const text = masked.map(({ value, quoted }) => (quoted ? `"${value}"` : value)).join(' ');

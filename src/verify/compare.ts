@@ -3,7 +3,7 @@ import {
   activeNodesIn,
   type ClusterEvent,
   type Conditions,
-  conditionsFor,
+  computeGroupConditions,
   type ElectionGroup,
   type Masters,
   type Settled,
@@ -233,7 +233,7 @@ function advanceElection(
 ): readonly ElectionState[] {
   const started = [...(last?.away ?? [])].filter((node) => !conditions.away.has(node));
   const next = belief.flatMap(({ masters, stopped }) =>
-    settle(election, conditionsFor(election, stopped, conditions, last), masters, { started }),
+    settle(election, computeGroupConditions(election, stopped, conditions, last), masters, { started }),
   );
   return [...new Map(next.map((end) => [`${end.masters} ${[...(end.stopped ?? [])]}`, end])).values()];
 }

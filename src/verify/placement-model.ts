@@ -1,19 +1,19 @@
 import type { Span } from '../../grammar/source/diagnostic.ts';
 import {
-  adjustmentOf,
   after,
+  areSetsEqual,
   type ClusterEvent,
   type Conditions,
   type ElectionGroup,
-  isSame,
+  filterStillStoppedChecks,
+  findChecksOfStoppedServices,
+  getTrackedObjectState,
+  listTrackedObjects,
   type ObjectName,
   objectKey,
-  stateOf,
-  stillStopped,
-  stoppedServices,
+  priorityAdjustmentOf,
   stopsServices,
   type TrackedObject,
-  trackedBy,
   usualConditions,
 } from '../keepalived/election.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
@@ -57,7 +57,7 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
     const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
-    const adjustment = adjustmentOf(file, value);
+    const adjustment = priorityAdjustmentOf(file, value);
     return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
   },
 };
@@ -67,7 +67,7 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
  * object by the source lines that define it. If one line defines several objects (~SEQ), the attribute name decides.
  */
 export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
-  const objects = groups.flatMap(({ contenders }) => contenders.flatMap(trackedBy));
+  const objects = groups.flatMap(({ contenders }) => contenders.flatMap(listTrackedObjects));
   const { primitives, services } = contentsOf(plan);
   return primitives.flatMap((resource): WatchedAttribute | WatchedAttribute[] => {
     const { agent, attributes } = resource;
@@ -200,7 +200,7 @@ export function computeNodeAttributes(
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
         // A service that the cluster has stopped has not failed.
-        writes(object ? stateOf(isCounted ? { away, unusual } : conditions, node, object) : 1),
+        writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
 }
@@ -241,7 +241,7 @@ export class RunningServices {
     };
     this.members = elections.flatMap(({ contenders }) =>
       contenders.flatMap((contender) =>
-        trackedBy(contender).flatMap((object) => {
+        listTrackedObjects(contender).flatMap((object) => {
           const { node } = contender;
           const group = groupOf(object);
           return group === undefined ? [] : [{ node, key: objectKey(node, object), group }];
@@ -266,7 +266,7 @@ export class RunningServices {
       const masters = election.contenders.flatMap(({ node }, index) =>
         runsOnNode(group, node) ? [index] : [],
       );
-      stopped = new Set(stoppedServices(election, { ...conditions, stopped }, masters, when));
+      stopped = new Set(findChecksOfStoppedServices(election, { ...conditions, stopped }, masters, when));
     }
     for (const { node, key, group } of this.members) {
       if (runsOnNode(group, node)) stopped.delete(key);
@@ -279,7 +279,7 @@ export class RunningServices {
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.addStoppedChecks(
-      { ...now, stopped: stillStopped(before.stopped, before, now) },
+      { ...now, stopped: filterStillStoppedChecks(before.stopped, before, now) },
       placements,
       'at once',
     );
@@ -291,7 +291,7 @@ export class RunningServices {
    */
   applyServiceChanges({ conditions, placements }: PacemakerState): Conditions | undefined {
     const now = this.addStoppedChecks(conditions, placements);
-    return isSame(now.stopped, conditions.stopped) ? undefined : now;
+    return areSetsEqual(now.stopped, conditions.stopped) ? undefined : now;
   }
 }
 

@@ -3,15 +3,15 @@ import {
   after,
   type ClusterEvent,
   type Conditions,
-  conditionsFor,
+  computeGroupConditions,
   type ElectionGroup,
   effectivePriority,
   isInFault,
+  listPriorityTerms,
+  listTrackedObjects,
   type Masters,
-  priorityTerms,
   type Settled,
   settle,
-  trackedBy,
 } from '../keepalived/election.ts';
 import { formatSeconds } from '../plan/failover-time.ts';
 import { type FailoverFault, lineOf, type Plan } from '../plan/plan.ts';
@@ -38,7 +38,7 @@ function findProblemsOfFailedCheck(
   const { node, object } = event;
   const contenders = elections.flatMap((election) => election.contenders.filter((one) => one.node === node));
   const lines = contenders
-    .flatMap(trackedBy)
+    .flatMap(listTrackedObjects)
     .filter(({ kind, name }) => kind === object.kind && name === object.name)
     .flatMap(({ from }) => from.map(lineOf));
   return (plan.faults ?? []).filter(({ from }) => from.some((place) => lines.includes(lineOf(place))));
@@ -103,7 +103,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
         saidGoodbye: event !== undefined && canSendPriorityZero(event),
         started: event?.kind === 'returns' ? [event.node] : [],
       };
-      const known = conditionsFor(election, group.settled.stopped, conditions, before?.conditions);
+      const known = computeGroupConditions(election, group.settled.stopped, conditions, before?.conditions);
       const possible = settle(election, known, group.settled.masters, options);
       const nodesOf = (masters: Masters) => activeNodesIn(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
@@ -122,7 +122,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
         keepalived: describePlacement(
           formerNodes,
           holders,
-          describePriorities(election, conditionsFor(election, group.settled.stopped, conditions)),
+          describePriorities(election, computeGroupConditions(election, group.settled.stopped, conditions)),
           event && describeKeepalivedDelay(event, group.settled.withinMs, watched),
         ),
         pacemaker: describePlacement(
@@ -216,7 +216,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
       if (conditions.away.has(node) || !member) return [node, 'is down'];
       if (isInFault(contender, conditions)) return [node, 'is in FAULT'];
       const total = effectivePriority(election, contender, member, conditions);
-      const sum = formatSum(priorityTerms(contender, member, conditions), total);
+      const sum = formatSum(listPriorityTerms(contender, member, conditions), total);
       return [node, member.preempts ? sum : `${sum} (nopreempt)`];
     }),
   );

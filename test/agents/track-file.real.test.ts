@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { adjustmentOf } from '../../src/keepalived/election.ts';
+import { priorityAdjustmentOf } from '../../src/keepalived/election.ts';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
@@ -177,6 +177,6 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track with a file', () => {
 
 /** What the election makes of a value, as the agent writes it. */
 function shown(value: number, weight: number, reverse: boolean): string {
-  const adjustment = adjustmentOf({ kind: 'file', weight, reverse }, value);
+  const adjustment = priorityAdjustmentOf({ kind: 'file', weight, reverse }, value);
   return adjustment === 'fault' ? '-INFINITY' : `${adjustment}`;
 }

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { type Release, releasesAlike } from '../../grammar/source/release.ts';
+import { findEquivalentReleases, type Release } from '../../grammar/source/release.ts';
 
 /** What the preflight says of a node with a release, where the plan was read for another. */
 function said(readAs: Release, installed: string): string {
-  const { from, before = '' } = releasesAlike(readAs);
+  const { from, before = '' } = findEquivalentReleases(readAs);
   // All else that the function asks is in order.
   const program = `set -euo pipefail
     node_list_missing_programs() { :; }; command() { false; }; systemctl() { echo LoadState=loaded; }; pgrep() { :; }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import {
   activeNodesIn,
-  adjustmentOf,
   after,
   type ClusterEvent,
   type Contender,
+  computeMasterDownTimeMs,
+  computeSkewTimeMs,
   type ElectionGroup,
   type ElectionMember,
   effectivePriority,
   happens,
-  masterDownMs,
+  priorityAdjustmentOf,
   settle,
-  skewMs,
   type TrackedObject,
   usualConditions,
 } from '../../src/keepalived/election.ts';
@@ -77,7 +77,7 @@ describe('what a tracked object does', () => {
     [file(0), 1, 'fault'],
     [file(0, true), 0, 'fault'],
   ])('%o in state %i: %s', (object, state, expected) => {
-    expect(adjustmentOf(object, state)).toBe(expected);
+    expect(priorityAdjustmentOf(object, state)).toBe(expected);
   });
 });
 
@@ -136,9 +136,11 @@ describe('an election', () => {
 
 describe('the timers', () => {
   it('are those of the protocol: skew in seconds in version 2, in advert intervals in version 3', () => {
-    expect(skewMs({ version: 2, advertIntervalMs: 2000 }, 128)).toBe(500);
-    expect(skewMs({ version: 3, advertIntervalMs: 2000 }, 128)).toBe(1000);
-    expect(masterDownMs({ version: 2, advertIntervalMs: 1000, downTimerAdverts: 3 }, 100)).toBe(3609.375);
+    expect(computeSkewTimeMs({ version: 2, advertIntervalMs: 2000 }, 128)).toBe(500);
+    expect(computeSkewTimeMs({ version: 3, advertIntervalMs: 2000 }, 128)).toBe(1000);
+    expect(computeMasterDownTimeMs({ version: 2, advertIntervalMs: 1000, downTimerAdverts: 3 }, 100)).toBe(
+      3609.375,
+    );
   });
 
   it('bound a failover: a silent death by three adverts, a clean stop by the skew, a return by its delay', () => {

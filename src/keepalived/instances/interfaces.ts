@@ -197,14 +197,14 @@ export function virtualInterfacesOf({
       virtualInterface.name ?? chooseUnusedInterfaceName(globals.vmacPrefix.value, instance, taken);
     taken.add(name);
     const octets = virtualInterface.mac ?? [0, 0, 0x5e, 0, instance.family === 'ipv4' ? 1 : 2];
-    const mac = macText(octets, virtualRouterId.value);
+    const mac = formatMacAddress(octets, virtualRouterId.value);
     made.set(instance, { kind, name, base: own.value, ...(kind === 'vmac' && { mac }) });
   }
   return made;
 }
 
 /** Formats a MAC address. If only five octets are given, the virtual router ID is the sixth. */
-export function macText(octets: readonly number[], virtualRouterId: number): string {
+export function formatMacAddress(octets: readonly number[], virtualRouterId: number): string {
   return [...octets, virtualRouterId]
     .slice(0, 6)
     .map((octet) => octet.toString(16).padStart(2, '0'))

@@ -8,7 +8,13 @@ import {
 } from '../../../grammar/ast/nodes.ts';
 import { parserFindings, readerFindings } from '../../../grammar/reader/findings.ts';
 import type { ReaderLine } from '../../../grammar/reader/logical-text.ts';
-import { codesOf, type Diagnostic, placeKey, report, type Span } from '../../../grammar/source/diagnostic.ts';
+import {
+  codesOf,
+  type Diagnostic,
+  positionKeyOf,
+  report,
+  type Span,
+} from '../../../grammar/source/diagnostic.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { mistakeFindings } from '../mistakes/findings.ts';
 
@@ -34,7 +40,7 @@ export function removeFollowUpMessages(
 ): readonly Diagnostic[] {
   const spilled = new Set(
     diagnostics.flatMap(({ code, at }) =>
-      code === keepalivedFindings.blockClosesParent.code && at ? [placeKey(at)] : [],
+      code === keepalivedFindings.blockClosesParent.code && at ? [positionKeyOf(at)] : [],
     ),
   );
   const found = [
@@ -43,7 +49,7 @@ export function removeFollowUpMessages(
     ...findLinesAfterUnknownBlock(statements, spilled),
   ].filter(
     // All lines of an expanded definition share one position, so cause and effect cannot be told apart there.
-    ({ at, owner }) => !owner || placeKey(owner.span) !== placeKey(at),
+    ({ at, owner }) => !owner || positionKeyOf(owner.span) !== positionKeyOf(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
@@ -55,7 +61,7 @@ export function removeFollowUpMessages(
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
       places.some((place) => place.file === file && place.line >= first && place.line <= last);
     const isAboutOwnerBlock = ({ owner }: Displacement) =>
-      owner !== undefined && placeKey(owner.span) === placeKey(at);
+      owner !== undefined && positionKeyOf(owner.span) === positionKeyOf(at);
     const cause = found.find(
       (displacement) => isInMisplacedLines(displacement) || isAboutOwnerBlock(displacement),
     );
@@ -96,7 +102,7 @@ function findLinesAfterUnknownBlock(
     if (!owner.block?.close) return [];
     const { close } = owner.block;
     return owner.block.statements.flatMap((statement) => {
-      if (statement.kind !== 'directive' || !statement.block || !spilled.has(placeKey(statement.span)))
+      if (statement.kind !== 'directive' || !statement.block || !spilled.has(positionKeyOf(statement.span)))
         return [];
       return { at: statement.words[0].span, lines: [statement.span.line + 1, close.line], owner };
     });

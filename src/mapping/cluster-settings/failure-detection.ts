@@ -1,6 +1,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { configuredIn } from '../../cluster/failover-cluster.ts';
-import { masterDownMs as masterDownOf, skewMs } from '../../keepalived/election.ts';
+import { computeSkewTimeMs, computeMasterDownTimeMs as masterDownOf } from '../../keepalived/election.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed } from '../../keepalived/words/bound-directive.ts';
 import { formatSeconds, pauseFactor, restMs, tokenFactor } from '../../plan/failover-time.ts';
@@ -218,7 +218,8 @@ function timersOf({ advertIntervalMs, downTimerAdverts, version }: VrrpInstance)
  * so the BACKUP waits only for the skew time.
  */
 function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
-  const computeSkewMs = (backup: VrrpInstance) => Math.round(skewMs(timersOf(backup), backup.priority.value));
+  const computeSkewMs = (backup: VrrpInstance) =>
+    Math.round(computeSkewTimeMs(timersOf(backup), backup.priority.value));
   return {
     plannedMoveMs: Math.max(...groups.map((group) => findShortestTakeoverMs(group, computeSkewMs))),
     nodeFailureMs: Math.max(...groups.map(computeKeepalivedFailoverMs)),

@@ -4,7 +4,7 @@ import {
   after,
   type ClusterEvent,
   type Conditions,
-  conditionsFor,
+  computeGroupConditions,
   type ElectionGroup,
   type Masters,
   type Settled,
@@ -61,7 +61,7 @@ export async function playSequence(
     const next = step === 'parts' ? settleApart : settle;
     const settled = groups.map((group, place) =>
       (beliefs[place] ?? []).flatMap(({ masters, stopped }) =>
-        next(group, conditionsFor(group, stopped, now, last), masters),
+        next(group, computeGroupConditions(group, stopped, now, last), masters),
       ),
     );
     const timersMs = Math.max(...settled.flat().map((outcome) => outcome.withinMs));
