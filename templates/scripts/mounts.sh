@@ -14,9 +14,8 @@ check_mounts() {
     fi
     others=
     for node in "${reachable_nodes[@]}"; do
-      if [[ $node != "$active" ]] && on_node "$node" node_has_mounted "${parameter_of["$id device"]:-}" "$directory"; then
-        others+=" $node"
-      fi
+      if [[ $node == "$active" ]]; then continue; fi
+      if on_node "$node" node_has_mounted "${parameter_of["$id device"]:-}" "$directory"; then others+=" $node"; fi
     done
     report_check "$directory is mounted on no other node" \
       "$directory or its device is mounted on$others, where $id does not run" test -z "$others"

@@ -35,14 +35,14 @@ node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE
   if [[ $4 == @(nfs|nfs4|cifs|smb3|glusterfs|ceph|fuse.*|lustre|gfs2|ocfs2|tmpfs) ]]; then return 0; fi
   places=$(findmnt --noheadings --output TARGET --source "$2" | xargs) || true
   if [[ $this_node != "$1" && -n $places ]]; then
-    echo "problem $2 is mounted here ($places), and $1 is the active node. Two mounts destroy the data: unmount it."
+    echo "problem $2 is mounted here ($places), but $1 is the active node. Two mounts destroy the data: unmount it."
   elif [[ $this_node == "$1" && " $places " != *" ${3%/} "* ]]; then
-    echo "problem this is the active node, and $2 is not mounted at $3. Mount it, or correct kp2pcm.yaml."
+    echo "problem this is the active node, but $2 is not mounted at $3. Mount it, or correct kp2pcm.yaml."
   elif [[ $2 == /dev/* && ! -e $2 ]]; then
-    echo "warn there is no $2. The NFS server can move to this node only if the device exists then."
+    echo "warn the device $2 does not exist. The NFS server cannot move to this node while it is missing."
   fi
   if options=$(findmnt --fstab --noheadings --output OPTIONS --mountpoint "$3") && [[ ,$options, != *,noauto,* ]]; then
-    echo "problem /etc/fstab mounts $3 at boot, also while another node has it. Add the option noauto to that line."
+    echo "problem /etc/fstab mounts $3 at boot, even if another node uses the disk. Add the option noauto there."
   fi
 }
 
@@ -51,11 +51,11 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
   local -A live=()
   shift
   if ! systemctl is-active --quiet nfs-server.service; then
-    echo "problem this is the active node, and nfs-server.service does not run. Start it first."
+    echo "problem this is the active node, but nfs-server.service is not running. Start it first."
     return 0
   fi
   if ! pgrep -x rpc.statd >/dev/null; then
-    echo "problem rpc.statd does not run, and the agent nfsserver needs it: systemctl start rpc-statd"
+    echo "problem rpc.statd is not running, and the agent nfsserver needs it. Run: systemctl start rpc-statd"
   fi
   # Each line of `exportfs -s` has the form `DIRECTORY CLIENT(OPTIONS)`.
   while IFS=$' \t()' read -r directory client options; do
@@ -77,7 +77,7 @@ node_check_nfs_server() { # STATE-DIRECTORY [DIRECTORY CLIENTS FSID]...
 
 node_check_nfs_export() { # DIRECTORY CLIENTS FSID ,LIVE-OPTIONS,
   if [[ ! -d $1 ]]; then
-    echo "problem there is no directory $1 to export. Create it, or correct kp2pcm.yaml."
+    echo "problem the exported directory $1 does not exist. Create it, or correct kp2pcm.yaml."
   elif [[ -z $4 ]]; then
     echo "warn $1 is not exported to $2 now. The cluster will export it."
   elif [[ ! $4 =~ ,fsid=([^,]+), ]]; then

@@ -9,9 +9,10 @@ give_back_nfs_server() {
   if [[ -z ${nfs[server]} ]]; then return 0; fi
   # The servers start before Keepalived, because its health checks may need the server on every node.
   run on_nodes "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
-    warn "nfs-server.service has not started on every node where it ran before: systemctl status nfs-server"
+    warn "nfs-server.service has not started on every node where it ran before. See: systemctl status nfs-server"
   active=$(find_nfs_holder)
-  if [[ -n $active && -z ${plan["stays ${nfs[group]}"]:-} && $active != "$(find_preferred_node "${nfs[group]}")" ]]; then
+  if [[ -z $active || -n ${plan["stays ${nfs[group]}"]:-} ]]; then return 0; fi
+  if [[ $active != "$(find_preferred_node "${nfs[group]}")" ]]; then
     warn "Keepalived will move ${nfs[group]} away from $active, without fencing. Check afterwards that the disk is" \
       "mounted on one node only."
   fi

@@ -65,7 +65,7 @@ describe('the preflight for an NFS server', () => {
   function runPreflight() {
     const { output, status } = callIn('migrate.sh', 'check_nfs_server; exit "$problems"');
     // No test machine has the device.
-    return { status, output: output.replace(/^.* there is no \/dev\/sdb1\..*\n/gm, '') };
+    return { status, output: output.replace(/^.* the device \/dev\/sdb1 does not exist\..*\n/gm, '') };
   }
 
   it('accepts a server that runs as planned, and changes nothing', () => {
@@ -76,10 +76,10 @@ describe('the preflight for an NFS server', () => {
 
   it.each([
     ['disk', 'node1 WORLD/data\nnode3 /mnt\n', 'node3: /dev/sdb1 is mounted here (/mnt)', 1],
-    ['disk', '', 'node1: this is the active node, and /dev/sdb1 is not mounted', 1],
+    ['disk', '', 'node1: this is the active node, but /dev/sdb1 is not mounted', 1],
     ['fstab-options', 'defaults\n', 'Add the option noauto', 3],
-    ['server-stopped', '', 'nfs-server.service does not run', 1],
-    ['statd', '', 'rpc.statd does not run', 1],
+    ['server-stopped', '', 'nfs-server.service is not running', 1],
+    ['statd', '', 'rpc.statd is not running', 1],
     ['exports', `WORLD${liveExport.replace('fsid=1', 'fsid=7')}`, 'Write fsid: 7 for this export', 1],
     ['exports', `WORLD${liveExport.replace('fsid=1,', '')}`, 'is exported without an fsid', 0],
     ['exports', `WORLD${liveExport}/srv  <world>(ro)\n`, 'the export /srv * is not in kp2pcm.yaml', 0],
