@@ -38,7 +38,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     if (other) return { name, path, text, unread: [other], diagnostics: [] };
     const ast = parse(text.logical);
     const file = path === '-' ? '<stdin>' : path;
-    const { value, ...said } = understand(
+    const { value, ...understood } = understand(
       ast.value,
       name,
       file,
@@ -53,7 +53,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
       scriptServices: guessScriptServices(value, read),
       storage: readStorage(value, read),
     };
-    const diagnostics = [...limitMessages(ast.diagnostics), ...limitMessages(said.diagnostics)];
+    const diagnostics = [...limitMessages(ast.diagnostics), ...limitMessages(understood.diagnostics)];
     return { name, path, text, unread, configuration, diagnostics };
   });
   const shared = reportSharedIncludes(alone);

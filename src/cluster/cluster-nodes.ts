@@ -15,7 +15,7 @@ export function buildClusterNodes(
   instances: readonly FailoverInstance[],
 ): Reported<ClusterNode[]> {
   const names = inputs.map(({ name }) => name);
-  const moving = movingAddresses(instances);
+  const moving = indexVips(instances);
   const isFixed = (address?: IpAddress) => !address || !moving.has(addressKey(address));
   const links = chooseLinks(
     rankLinks(instances, names).filter((row) => row.every(isFixed)),
@@ -37,7 +37,7 @@ export function buildClusterNodes(
 function addAssumedPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
   const all = only.instances.map((instance) => [
     instance.sourceAddress.value,
-    ...otherPeers(instance).map(({ address }) => address),
+    ...listOtherPeers(instance).map(({ address }) => address),
   ]);
   const count = Math.max(1, ...all.map((row) => row.length - 1));
   const rows = all.filter((row) => row.length === count + 1);
@@ -72,13 +72,13 @@ function reportUnknownPeers(configuration: NodeConfiguration, assumed: readonly 
  * Returns the unicast peers of an instance without the node's own address. Some configurations list all nodes on every
  * node.
  */
-export function otherPeers({ sourceAddress, unicastPeers }: VrrpInstance): VrrpInstance['unicastPeers'] {
+export function listOtherPeers({ sourceAddress, unicastPeers }: VrrpInstance): VrrpInstance['unicastPeers'] {
   const own = sourceAddress.value && addressKey(sourceAddress.value);
   return unicastPeers.filter(({ address }) => addressKey(address) !== own);
 }
 
 /** Returns all VIPs of the instances, indexed by address key. */
-export function movingAddresses(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
+export function indexVips(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
   const all = instances.flatMap(({ addresses }) => addresses.map(({ first }) => first));
   return new Map(all.map((source) => [addressKey(source.address), source]));
 }
@@ -173,11 +173,11 @@ interface WrongSource {
  * Finds the unusable source addresses of each instance. If two nodes use the same address, the files do not show which
  * node really has it.
  */
-export function wrongSources(
+export function findUnusableSources(
   instances: readonly FailoverInstance[],
   configurations: readonly NodeConfiguration[],
 ): ReadonlyMap<FailoverInstance, readonly [WrongSource, ...WrongSource[]]> {
-  const moving = movingAddresses(instances);
+  const moving = indexVips(instances);
   const release = configurations[0]?.release;
   const owners = new Map<string, Claim>();
   const found = new Map<FailoverInstance, [WrongSource, ...WrongSource[]]>();

@@ -3,7 +3,7 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import type { NodeConfiguration, VrrpInstance } from '../keepalived/node-configuration.ts';
 import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { addressKey, isLinkLocal } from '../keepalived/words/ip-address.ts';
-import { otherPeers } from './cluster-nodes.ts';
+import { listOtherPeers } from './cluster-nodes.ts';
 import { clusterFindings } from './findings.ts';
 
 /** An address that a configuration uses as the node's own, either as source address or as VIP. */
@@ -30,7 +30,7 @@ export function findOwnPeers(
     ({ key }) => key,
   );
   const conflicts = unreported.flatMap((instance) => {
-    const peers = otherPeers(instance);
+    const peers = listOtherPeers(instance);
     const found = peers.flatMap((peer) => {
       const [own] = ownAddresses.get(addressKey(peer.address)) ?? [];
       // The same link-local address may be used on different links.

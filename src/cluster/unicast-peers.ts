@@ -10,7 +10,7 @@ import {
   removeNodesWithCopiedFile,
   splitBrainIsFixed,
 } from './across-nodes.ts';
-import { otherPeers, reportUnusableSource, wrongSources } from './cluster-nodes.ts';
+import { findUnusableSources, listOtherPeers, reportUnusableSource } from './cluster-nodes.ts';
 import {
   configuredIn,
   type FailoverCluster,
@@ -26,7 +26,7 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   const [first] = configurations;
   if (!first) return [];
   const instances = groups.flatMap((group) => group.instances);
-  const wrong = wrongSources(instances, configurations);
+  const wrong = findUnusableSources(instances, configurations);
   const unsure = new Set(configuredIn({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
   // An address owner has its VIPs permanently, so its peers may send adverts to them.
@@ -69,7 +69,7 @@ function reportLostAdverts({ name, members }: FailoverInstance): Diagnostic | []
 function reportUnlistedPeers(name: string, members: readonly Member[]): Diagnostic | [] {
   const gaps = members.flatMap((sender) => {
     const { configured, node } = sender;
-    const others = otherPeers(configured);
+    const others = listOtherPeers(configured);
     const listed = new Set(others.map(({ address }) => addressKey(address)));
     const lacking = members.filter(({ configured: { sourceAddress } }) => {
       const source = sourceAddress.value;

@@ -1,6 +1,6 @@
 import { type Diagnostic, type ReportDetails, report } from '../../../grammar/source/diagnostic.ts';
 import { copiedNodes } from '../../cluster/across-nodes.ts';
-import { mostLinks, movingAddresses, otherPeers, wrongSources } from '../../cluster/cluster-nodes.ts';
+import { findUnusableSources, indexVips, listOtherPeers, mostLinks } from '../../cluster/cluster-nodes.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import type { Companion } from '../../companion/companion.ts';
 import { companionFindings } from '../../companion/findings.ts';
@@ -63,7 +63,7 @@ function assignTransportOutcomes(instance: VrrpInstance, linked: boolean): RuleO
       'The peers are the other nodes of the cluster.',
     ),
     ...unicastPeers.flatMap((peer) =>
-      otherPeers(instance).includes(peer)
+      listOtherPeers(instance).includes(peer)
         ? assignOutcome(
             [peer.from],
             'equivalent',
@@ -95,9 +95,9 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
   // reports.
   const copied = copiedNodes(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
-  const moving = movingAddresses(instances);
+  const moving = indexVips(instances);
   // Instances with wrong source addresses already have their own message.
-  const wrong = wrongSources(instances, cluster.configurations);
+  const wrong = findUnusableSources(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
     .filter((instance) => !wrong.has(instance))
@@ -148,7 +148,7 @@ export function reportOverriddenSetting(
 
 /** Reports node addresses in kp2pcm.yaml that are invalid, are VIPs, or belong to another node. */
 export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluster): Diagnostic[] {
-  const moving = movingAddresses(cluster.groups.flatMap(({ instances }) => instances));
+  const moving = indexVips(cluster.groups.flatMap(({ instances }) => instances));
   const sources = cluster.configurations.flatMap(({ node, instances }) =>
     instances.flatMap(({ sourceAddress: { value, from } }) =>
       value ? [{ node, key: addressKey(value), at: from?.directive.span }] : [],
