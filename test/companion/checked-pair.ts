@@ -6,13 +6,14 @@ import { companionOf } from './companion-of.ts';
 export const scripts =
   'vrrp_script ha {\nscript "killall -0 haproxy"\nweight -20\n}\nvrrp_script ng {\nscript "pidof nginx"\nweight 60\n}\n';
 
-export const tracks = (...entries: readonly string[]) => `track_script {\n${entries.join('\n')}\n}`;
+export const formatTrackScript = (...entries: readonly string[]) =>
+  `track_script {\n${entries.join('\n')}\n}`;
 
 /** Returns a configuration with two instances that track both checks. Each instance prefers a different node. */
-export const usual = ([first, second]: readonly [number, number], more = '') =>
+export const buildTwoInstanceConfiguration = ([first, second]: readonly [number, number], more = '') =>
   scripts +
-  vrrpInstance({ id: 1, priority: first, lines: [tracks('ha', 'ng'), more] }) +
-  vrrpInstance({ id: 2, priority: second, lines: tracks('ha weight 0', 'ng') });
+  vrrpInstance({ id: 1, priority: first, lines: [formatTrackScript('ha', 'ng'), more] }) +
+  vrrpInstance({ id: 2, priority: second, lines: formatTrackScript('ha weight 0', 'ng') });
 
 export const inputOf = (text: (priorities: readonly [number, number]) => string) => ({
   nodes: ['lb1', 'lb2'].map((name) => ({ name, path: `${name}.conf`, named: true })),
@@ -21,12 +22,12 @@ export const inputOf = (text: (priorities: readonly [number, number]) => string)
 });
 
 /** Returns the `services` section that `kp2pcm init` suggests, with the comment signs removed. */
-export function proposed(input: ReturnType<typeof inputOf>): string {
+export function readSuggestedServices(input: ReturnType<typeof inputOf>): string {
   const text = initCompanion(input).text ?? '';
   return text.slice(text.indexOf('# services:')).replace(/^# /gm, '');
 }
 
-export function translated(input: ReturnType<typeof inputOf>, services: string) {
+export function translateWithServices(input: ReturnType<typeof inputOf>, services: string) {
   const translation = translate({ ...input, options: { companion: companionOf(services) } });
   if (!translation.plan) throw new Error(JSON.stringify(translation.diagnostics));
   return { ...translation, plan: translation.plan };

@@ -6,20 +6,26 @@ import { chooseScenarios } from '../../src/verify/scenarios.ts';
 import { requireTool } from '../require-tool.ts';
 import { describeUnannouncedDifferences, subjectOf, verifyWithCrmSimulate } from '../verify/play.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { inputOf, proposed, tracks, translated, usual } from './checked-pair.ts';
+import {
+  buildTwoInstanceConfiguration,
+  formatTrackScript,
+  inputOf,
+  readSuggestedServices,
+  translateWithServices,
+} from './checked-pair.ts';
 import { companionOf } from './companion-of.ts';
 
 const agents = '/usr/lib/ocf/resource.d/heartbeat';
 
-const checksIn = ({ plan }: ReturnType<typeof translated>) =>
+const checksIn = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.resources.flatMap(({ id }) => (/^(?:check|process)-[^.]*(?<!-clone)$/.test(id) ? [id] : []));
 const clone = (neededBy: string) =>
   `services:\n  web:\n    agent: systemd:haproxy\n    clone: true\n    needed-by: ${neededBy}\n`;
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in place of its checks', () => {
   it('with which Pacemaker holds the addresses where Keepalived did', async () => {
-    const input = inputOf((priorities) => usual(priorities));
-    const subject = subjectOf(translated(input, proposed(input)));
+    const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
+    const subject = subjectOf(translateWithServices(input, readSuggestedServices(input)));
     if (!subject) throw new Error('no subject');
     const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
     expect(scenarios.length).toBeGreaterThan(20);
@@ -29,8 +35,8 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
   it.each(['[VI_1, VI_2]', '{ VI_1: 5, VI_2: 100 }'])(
     'explains all that is different by its own weights: %s',
     async (neededBy) => {
-      const input = inputOf((priorities) => usual(priorities));
-      const subject = subjectOf(translated(input, clone(neededBy)));
+      const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
+      const subject = subjectOf(translateWithServices(input, clone(neededBy)));
       if (!subject) throw new Error('no subject');
       const { scenarios } = chooseScenarios(subject.elections, { count: 20, most: 40, seed: 3 });
       const report = await verifyWithCrmSimulate(subject, scenarios);
@@ -47,8 +53,10 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('a service in 
     'that follows the instance runs on the other node when its holder dies, whatever its check weighs: %i',
     async (weight, difference) => {
       const script = `vrrp_script ng {\nscript "pidof nginx"\nweight ${weight}\n}\n`;
-      const input = inputOf(([priority]) => script + vrrpInstance({ priority, lines: tracks('ng') }));
-      const made = translated(input, 'services:\n  web:\n    follows: VI_1\n    nginx: {}\n');
+      const input = inputOf(
+        ([priority]) => script + vrrpInstance({ priority, lines: formatTrackScript('ng') }),
+      );
+      const made = translateWithServices(input, 'services:\n  web:\n    follows: VI_1\n    nginx: {}\n');
       expect(checksIn(made)).toEqual([]);
       const subject = subjectOf(made);
       if (!subject) throw new Error('no subject');
@@ -72,7 +80,7 @@ describe.skipIf(!requireTool('/usr/lib/ocf/resource.d/heartbeat/IPaddr2'))(
     const findingsOf = (lines: string) => {
       const companion = companionOf(`fencing: none\nservices:\n  one:\n${lines}`);
       const made = translate({
-        ...inputOf((priorities) => usual(priorities)),
+        ...inputOf((priorities) => buildTwoInstanceConfiguration(priorities)),
         options: { companion },
       });
       return made.diagnostics.filter(({ code }) => code.startsWith('KP44'));

@@ -1,14 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/translate.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { inputOf, proposed, scripts, tracks, translated, usual } from './checked-pair.ts';
+import {
+  buildTwoInstanceConfiguration,
+  formatTrackScript,
+  inputOf,
+  readSuggestedServices,
+  scripts,
+  translateWithServices,
+} from './checked-pair.ts';
 import { companionOf } from './companion-of.ts';
 
-const withScore = ({ plan }: ReturnType<typeof translated>) =>
+const withScore = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.colocations.map(({ resource, with: other, score }) => `${resource} ${other} ${score}`);
-const checksIn = ({ plan }: ReturnType<typeof translated>) =>
+const checksIn = ({ plan }: ReturnType<typeof translateWithServices>) =>
   plan.resources.flatMap(({ id }) => (/^(?:check|process)-[^.]*(?<!-clone)$/.test(id) ? [id] : []));
-const codes = ({ diagnostics }: ReturnType<typeof translated>) =>
+const codes = ({ diagnostics }: ReturnType<typeof translateWithServices>) =>
   diagnostics
     .map(({ code }) => code)
     .filter((code) => /^KP35|^KP44/.test(code))
@@ -16,13 +23,13 @@ const codes = ({ diagnostics }: ReturnType<typeof translated>) =>
 
 describe('init proposes one service for each unit', () => {
   it('which all instances need by their own weights, and no check counts besides', () => {
-    const input = inputOf((priorities) => usual(priorities));
-    const services = proposed(input);
+    const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
+    const services = readSuggestedServices(input);
     expect(services).toMatch(
       /haproxy:\n {4}agent: "systemd:haproxy"\n {4}clone: true\n {4}needed-by:\n {6}"VI_1": 20\n {6}"VI_2": INFINITY\n/,
     );
     expect(services).not.toContain('haproxy-2');
-    const made = translated(input, services);
+    const made = translateWithServices(input, services);
     expect(withScore(made)).toEqual([
       'VI_1 haproxy-clone 20',
       'VI_2 haproxy-clone INFINITY',
@@ -36,19 +43,21 @@ describe('init proposes one service for each unit', () => {
 
   it('and keeps a check that tests more', () => {
     const more = (priority: number) =>
-      `vrrp_script more {\nscript "/bin/sh -c 'pidof nginx && test -e /run/ready'"\nweight 5\n}\n${vrrpInstance({ priority, lines: tracks('more') })}`;
+      `vrrp_script more {\nscript "/bin/sh -c 'pidof nginx && test -e /run/ready'"\nweight 5\n}\n${vrrpInstance({ priority, lines: formatTrackScript('more') })}`;
     const input = inputOf(([priority]) => more(priority));
-    const services = proposed(input);
+    const services = readSuggestedServices(input);
     expect(services).not.toContain('needed-by:\n');
     expect(services).toContain('tests more than this');
-    expect(checksIn(translated(input, services))).toEqual(['check-more']);
+    expect(checksIn(translateWithServices(input, services))).toEqual(['check-more']);
   });
 
   it('of which a sync group is named once', () => {
     const synced = ([priority]: readonly [number, number]) =>
-      `${scripts}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${vrrpInstance({ priority, lines: tracks('ha weight 0') })}${vrrpInstance({ id: 2, priority, lines: tracks('ha weight 0') })}`;
+      `${scripts}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${vrrpInstance({ priority, lines: formatTrackScript('ha weight 0') })}${vrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') })}`;
     const input = inputOf(synced);
-    expect(withScore(translated(input, proposed(input)))).toEqual(['G haproxy-clone INFINITY']);
+    expect(withScore(translateWithServices(input, readSuggestedServices(input)))).toEqual([
+      'G haproxy-clone INFINITY',
+    ]);
   });
 });
 
@@ -57,8 +66,8 @@ const clone = (neededBy: string) =>
 
 describe('a service of kp2pcm.yaml', () => {
   it('leaves the check to an instance that needed-by does not name', () => {
-    const input = inputOf((priorities) => usual(priorities));
-    const made = translated(input, clone('{ VI_1: 20 }'));
+    const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
+    const made = translateWithServices(input, clone('{ VI_1: 20 }'));
     expect(checksIn(made)).toEqual(['check-ha', 'check-ng']);
     expect(made.plan.constraints.flatMap(({ id }) => (/check-ha/.test(id) ? [id] : []))).toEqual([
       'VI_2-check-ha',
@@ -66,8 +75,8 @@ describe('a service of kp2pcm.yaml', () => {
   });
 
   it('says where its weight is another than that of the check', () => {
-    const made = translated(
-      inputOf((priorities) => usual(priorities)),
+    const made = translateWithServices(
+      inputOf((priorities) => buildTwoInstanceConfiguration(priorities)),
       clone('[VI_1, VI_2]'),
     );
     const [said] = made.diagnostics.filter(({ code }) => code === 'KP354');
@@ -82,8 +91,10 @@ describe('a service of kp2pcm.yaml', () => {
     ['{ VI_1: 30, VI_2: INFINITY }', 'service stopped -30'],
     ['[VI_1, VI_2]', 'service stopped -INFINITY'],
   ])('notifies the scripts with the score of needed-by: %s', (neededBy, rule) => {
-    const input = inputOf((priorities) => usual(priorities, 'notify_fault /etc/keepalived/fault.sh'));
-    const made = translated(input, clone(neededBy));
+    const input = inputOf((priorities) =>
+      buildTwoInstanceConfiguration(priorities, 'notify_fault /etc/keepalived/fault.sh'),
+    );
+    const made = translateWithServices(input, clone(neededBy));
     expect(codes(made)).toEqual(['KP354']);
     const told = made.plan.resources.find(({ id }) => id === 'notify-VI_1');
     expect(told?.kind === 'primitive' && told.attributes['rules']).toContain(rule);
@@ -91,8 +102,11 @@ describe('a service of kp2pcm.yaml', () => {
   });
 
   it('that follows an instance counts in place of its check there, and takes another one along', () => {
-    const input = inputOf((priorities) => usual(priorities));
-    const made = translated(input, 'services:\n  web:\n    agent: systemd:haproxy\n    follows: VI_2\n');
+    const input = inputOf((priorities) => buildTwoInstanceConfiguration(priorities));
+    const made = translateWithServices(
+      input,
+      'services:\n  web:\n    agent: systemd:haproxy\n    follows: VI_2\n',
+    );
     expect(codes(made)).toEqual(['KP354', 'KP356']);
     expect(made.plan.constraints.flatMap(({ id }) => (/check-ha/.test(id) ? [id] : []))).toEqual([
       'VI_1-check-ha',
@@ -106,8 +120,13 @@ describe('a service of kp2pcm.yaml', () => {
 
   it('that has its name in a check which asks for more is warned of, since no other node could take over', () => {
     const script = 'vrrp_script chk {\nscript "/etc/keepalived/check_haproxy.sh"\n}\n';
-    const input = inputOf(([priority]) => script + vrrpInstance({ priority, lines: tracks('chk') }));
-    const made = translated(input, 'services:\n  web:\n    agent: systemd:haproxy\n    follows: VI_1\n');
+    const input = inputOf(
+      ([priority]) => script + vrrpInstance({ priority, lines: formatTrackScript('chk') }),
+    );
+    const made = translateWithServices(
+      input,
+      'services:\n  web:\n    agent: systemd:haproxy\n    follows: VI_1\n',
+    );
     expect(codes(made)).toEqual(['KP356']);
     expect(made.diagnostics.find(({ code }) => code === 'KP356')?.detail).toContain(
       'Neither can therefore move',
@@ -119,8 +138,8 @@ describe('a service of kp2pcm.yaml', () => {
       'services:\n  one: { agent: systemd:haproxy, follows: VI_1 }\n  two: { agent: systemd:nginx, follows: VI_2 }\n';
     const hard = ([priority]: readonly [number, number]) =>
       scripts +
-      vrrpInstance({ priority, lines: tracks('ng weight 0') }) +
-      vrrpInstance({ id: 2, priority, lines: tracks('ha weight 0') });
+      vrrpInstance({ priority, lines: formatTrackScript('ng weight 0') }) +
+      vrrpInstance({ id: 2, priority, lines: formatTrackScript('ha weight 0') });
     const companion = companionOf(text);
     const { plan, diagnostics } = translate({ ...inputOf(hard), options: { companion } });
     expect(plan).toBeUndefined();
@@ -132,7 +151,7 @@ describe('a service of kp2pcm.yaml', () => {
   it('is needed once by instances that move together, and refused where they say it differently', () => {
     const synced = ([priority]: readonly [number, number]) =>
       `vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n}\n${vrrpInstance({ priority })}${vrrpInstance({ id: 2, priority })}`;
-    expect(withScore(translated(inputOf(synced), clone('{ VI_1: 20, VI_2: 20 }')))).toEqual([
+    expect(withScore(translateWithServices(inputOf(synced), clone('{ VI_1: 20, VI_2: 20 }')))).toEqual([
       'G web-clone 20',
     ]);
     const companion = companionOf(clone('{ VI_1: 20, VI_2: 30 }'));
@@ -154,7 +173,7 @@ describe('a service of kp2pcm.yaml', () => {
     const services = `services:\n  two:\n    agent: systemd:haproxy.service\n    follows: VI_1\n  one:\n    agent: systemd:haproxy\n    clone: true\n${neededBy}`;
     const companion = companionOf(services);
     const { diagnostics } = translate({
-      ...inputOf((priorities) => usual(priorities)),
+      ...inputOf((priorities) => buildTwoInstanceConfiguration(priorities)),
       options: { companion },
     });
     const [twice] = diagnostics.filter(({ code }) => code === 'KP442');
@@ -165,7 +184,10 @@ describe('a service of kp2pcm.yaml', () => {
 describe('an agent that could not be run as it stands', () => {
   const findingsOf = (lines: string) => {
     const companion = companionOf(`fencing: none\nservices:\n  one:\n${lines}`);
-    const made = translate({ ...inputOf((priorities) => usual(priorities)), options: { companion } });
+    const made = translate({
+      ...inputOf((priorities) => buildTwoInstanceConfiguration(priorities)),
+      options: { companion },
+    });
     return made.diagnostics.filter(({ code }) => code.startsWith('KP44'));
   };
 

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { codesOf, planNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
-import { tracks } from './checked-pair.ts';
+import { formatTrackScript } from './checked-pair.ts';
 import { companionOf } from './companion-of.ts';
 
 /** The codes about services and checks, and whether the check still counts for VI_1. */
 function translated(script: string, services: string) {
   const node = (first: number, second: number) =>
-    `vrrp_script chk {\nscript "${script}"\n}\n${vrrpInstance({ id: 1, priority: first, lines: tracks('chk') })}${vrrpInstance({ id: 2, priority: second, lines: tracks('chk') })}`;
+    `vrrp_script chk {\nscript "${script}"\n}\n${vrrpInstance({ id: 1, priority: first, lines: formatTrackScript('chk') })}${vrrpInstance({ id: 2, priority: second, lines: formatTrackScript('chk') })}`;
   const made = planNodes(
     { lb1: node(150, 100), lb2: node(100, 150) },
     { companion: companionOf(`fencing: none\nservices:\n${services}`) },
