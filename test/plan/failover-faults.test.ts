@@ -72,7 +72,7 @@ it.each([
     lb2: vrrpInstance({ before, priority: 100, lines: other }),
   });
   const [masters, check, ...more] = plan?.faults ?? [];
-  expect(masters?.detail).toMatch(/After the migration\b.*one node/);
+  expect(masters?.detail).toMatch(/(?:The migration fixes this:|After the migration,) .*one node/);
   expect([check?.summary, check?.from.length, more]).toEqual([expect.stringContaining('never runs'), 2, []]);
   expect(plan && emitReport(plan).text).toContain('The new cluster is active/passive: lb1');
 });
