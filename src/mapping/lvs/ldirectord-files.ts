@@ -12,16 +12,16 @@ import { formatIpAddress, type IpAddress } from '../../keepalived/words/ip-addre
 import { quoteText } from '../../shell/quote-text.ts';
 import { findGlobalLines } from '../contribution.ts';
 
-/** Something that ldirectord cannot do, and the line that asked for it. */
+/** A configuration line that ldirectord cannot implement in the same way as Keepalived. */
 export interface Loss {
   readonly directive: BoundDirective;
-  /** A sentence without its full stop: what ldirectord does instead. */
+  /** What ldirectord does instead, as a sentence without a full stop. */
   readonly what: string;
-  /** The whole block is lost. */
+  /** True if the loss applies to the whole block and all lines in it. */
   readonly whole?: true;
 }
 
-/** Gathers them, one for a line. */
+/** Collects the settings that ldirectord does not support, with at most one loss per configuration line. */
 class Losses {
   readonly found = new Map<BoundDirective, Loss>();
 
@@ -29,33 +29,39 @@ class Losses {
     if (!this.found.has(directive)) this.found.set(directive, { directive, what });
   }
 
-  /** A block that is lost with all its lines. */
+  /** Records that a whole block is lost, including all its lines. */
   drop(directive: BoundDirective, what: string): void {
     this.found.set(directive, { directive, what, whole: true });
   }
 
-  /** At the lines with these keywords in a block, if there are any; nothing for one that has no text. */
+  /**
+   * Records a loss for each line of the block whose keyword has a reason in `lost`. Keywords without a reason are
+   * skipped.
+   */
   lines(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
     for (const [keyword, what] of Object.entries(lost))
       if (what) for (const line of childrenNamed(block, keyword)) this.add(line, what);
   }
 }
 
-/** More services than a file should list one by one. */
+/** The largest number of services that one virtual server group may expand to in ldirectord.cf. */
 const mostServices = 256;
 
-/** `ADDRESS:PORT` as ldirectord names a server in its file and to the commands that it runs. */
+/** Formats a server as `ADDRESS:PORT`, the form that ldirectord uses in its file and passes to commands. */
 function serverName({ family, value }: IpAddress, port: number): string {
   const text = formatIpAddress(family, value);
   return `${family === 'ipv6' ? `[${text}]` : text}:${port}`;
 }
 
-/** Of the services of a virtual server: a firewall mark. */
+/** True if the name of a service is a firewall mark rather than `ADDRESS:PORT`. */
 function isMark(service: string): boolean {
   return !service.includes(':');
 }
 
-/** The services that a virtual server is: several for a group. */
+/**
+ * Lists the IPVS services of a virtual server. A virtual server group has several, and any other virtual server has
+ * one.
+ */
 function servicesOf({ service }: VirtualServer): string[] {
   if (service.kind === 'fwmark') return [`${service.mark}`];
   if (service.kind === 'address') return [serverName(service.address, service.port)];
@@ -68,14 +74,17 @@ function servicesOf({ service }: VirtualServer): string[] {
   return [...addresses, ...service.group.marks.map(({ mark }) => `${mark}`)];
 }
 
-/** As ldirectord names it for a service. */
+/** Returns the value of ldirectord's `protocol` setting for a service. */
 function protocolOf({ protocol = 'TCP' }: VirtualServer, service: string): string {
   return isMark(service) ? 'fwm' : protocol.toLowerCase();
 }
 
 type Served = ReturnType<typeof servicesOnce>[number];
 
-/** Each with those of its services that no other above has: ldirectord refuses a whole file that names a service twice. */
+/**
+ * Pairs each virtual server with its services, leaving out those that an earlier virtual server already has. ldirectord
+ * rejects the whole file if a service appears twice.
+ */
 function servicesOnce(servers: readonly VirtualServer[], losses: Losses) {
   const taken = new Set<string>();
   return servers.map((server) => {
@@ -97,19 +106,22 @@ function servicesOnce(servers: readonly VirtualServer[], losses: Losses) {
 export const checkScriptPath = '/usr/local/lib/kp2pcm/ldirectord-check';
 export const quorumScriptPath = '/usr/local/lib/kp2pcm/ldirectord-quorum';
 
-/** A command, whom it is run as, and for which words of ldirectord. */
+/**
+ * One branch of a generated `case` statement: the arguments from ldirectord that select it, and the command to run with
+ * its user.
+ */
 type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
 
 /**
- * The script that ldirectord calls for MISC_CHECK, with the service, its port, the server and its port: it has one
- * command for all servers of a service, where Keepalived has one for each. Undefined without such a check.
+ * Generates the script that ldirectord calls for MISC_CHECK, or returns undefined if there is no such check. ldirectord
+ * has only one check command per service, so the script selects the command of each real server by its arguments.
  */
 function checkScript(servers: readonly VirtualServer[]): string | undefined {
   const cases = servers.flatMap((server) =>
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
       return servicesOf(server).map((service): Case => {
-        // For a mark it passes the port 0.
+        // For a firewall mark, ldirectord passes 0 as the port.
         const name = isMark(service) ? `${service}:0` : service;
         return [`${name} ${serverName(address, port)}`, check];
       });
@@ -120,8 +132,9 @@ function checkScript(servers: readonly VirtualServer[]): string | undefined {
 }
 
 /**
- * The script that ldirectord calls as `start` when a service has lost its last server and as `stop` when it has one again:
- * what quorum_down and quorum_up ran. It gives that an address and a port, and no mark. Undefined without these.
+ * Generates the script that runs the commands of quorum_down and quorum_up, or returns undefined if there are none.
+ * ldirectord calls it with `start` when a service loses its last server, and with `stop` when a server returns.
+ * Services with a firewall mark are left out, because ldirectord does not pass the mark.
  */
 function quorumScript(served: readonly Served[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
@@ -156,7 +169,7 @@ function scriptOf(
   return ['#!/bin/bash', head, `case ${subject} in`, ...lines, 'esac', otherwise, ''].join('\n');
 }
 
-/** As the user of the check; without one ldirectord's, which is root. */
+/** Formats a shell command that runs as its configured user. Without a user it runs as root, like ldirectord itself. */
 function commandLine({ argv, user }: NonNullable<Case[1]>): string {
   const words = argv.map(quoteText).join(' ');
   if (!user || user.user === 'root') return words;
@@ -164,7 +177,10 @@ function commandLine({ argv, user }: NonNullable<Case[1]>): string {
   return `runuser -u ${quoteText(user.user)}${group} -- ${words}`;
 }
 
-/** From the most to the least specific check, with the settings for each. */
+/**
+ * The kinds of health check that ldirectord supports, each with its settings, ordered from the most to the least
+ * specific.
+ */
 const expressible = {
   MISC_CHECK: { checktype: 'external', checkcommand: checkScriptPath },
   HTTP_GET: { checktype: 'negotiate', service: 'http' },
@@ -177,16 +193,17 @@ const expressible = {
 
 type Kind = keyof typeof expressible;
 
-/** A real server and its check that is kept. */
+/** A real server and the one health check of it that ldirectord will run. */
 interface Pair<Check = Checker> {
   readonly real: RealServer;
   readonly check: Check;
 }
 
 /**
- * How ldirectord checks the servers of one virtual server: by the check that all of them share, since it has one kind for
- * all. All other checks are lost; `kept` are the checks that are not. `requests` are what the lines of single real
- * servers add, in their order: a request and what its answer must hold.
+ * Chooses the health check for a virtual server. ldirectord has one kind of check for all real servers, so this
+ * function takes a kind that all of them have, and records the other checks as lost. It returns the section's
+ * `settings`, the `kept` checks, and, if the real servers differ, the request and expected answer of each in
+ * `requests`.
  */
 function serverCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
@@ -211,7 +228,7 @@ function serverCheck(server: VirtualServer, losses: Losses) {
     return {
       settings: {
         ...expressible[kind],
-        // Any address will do, as in Keepalived.
+        // The pattern "." accepts any address in the DNS answer, as Keepalived does.
         ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
         ...settings,
         ...portSetting(pairs, losses),
@@ -223,7 +240,10 @@ function serverCheck(server: VirtualServer, losses: Losses) {
   return commonCheck(server, losses);
 }
 
-/** The value of the first, since ldirectord has one for all servers; `lose` is called for those that have another. */
+/**
+ * Returns the value of the first item, because ldirectord has one value for all real servers. Calls `lose` for each
+ * item that has a different value.
+ */
 function oneForAll<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,
@@ -236,7 +256,10 @@ function oneForAll<Item, Value>(
   return value;
 }
 
-/** For UDP servers ldirectord replaces the connection by a ping; its DNS check requests addresses only. */
+/**
+ * True if ldirectord can run this check. For a UDP service it would replace a TCP check with a ping, and its DNS check
+ * can only query A records.
+ */
 function isUsable(checker: Checker, protocol: VirtualServer['protocol']): boolean {
   if (checker.kind === 'TCP_CHECK') return protocol !== 'UDP';
   return checker.kind !== 'DNS_CHECK' || checker.recordType === 'A';
@@ -252,13 +275,15 @@ function dropOthers(
     if (!kept.includes(checker)) losses.drop(checker.directive, `ldirectord does not run this check: ${why}`);
 }
 
-/** Where the servers share no check that ldirectord knows. */
+/**
+ * Chooses a basic check (ping, connect or none) when the real servers share no kind of check that ldirectord supports.
+ */
 function commonCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, instead] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // What is tried at every server is what such a check asks for.
+  // A check is kept if it does exactly what the basic check does.
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -293,7 +318,8 @@ function pageCheck(
   const isSame = others.every(
     ({ request, receive }) => request === first.request && receive === first.receive,
   );
-  // Keepalived uses the innermost line of url, check, real_server and virtual_server.
+  // Keepalived uses the innermost `virtualhost` line: that of the url, the check, the real_server or the
+  // virtual_server.
   const host = oneForAll(
     pairs,
     ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? common,
@@ -316,7 +342,10 @@ function pageCheck(
   };
 }
 
-/** The path that is requested, and the expression that the answer must match, each in quotes; empty: any. */
+/**
+ * Returns the path that ldirectord requests and the pattern that the answer must match, both in quotes. An empty
+ * pattern matches any answer.
+ */
 function requestOf({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
   for (const { directive } of others)
     losses.drop(directive, 'ldirectord requests only the first page from each server');
@@ -336,7 +365,7 @@ function requestOf({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
 
 const isQuotable = (text: string) => /^[^"#\t\r\n]*$/.test(text);
 
-/** Options of PCRE2 that Perl writes within an expression. */
+/** Maps the PCRE2 options in Keepalived's regex_options to Perl's inline modifiers. */
 const letters: Readonly<Record<string, string>> = {
   caseless: 'i',
   multiline: 'm',
@@ -344,7 +373,7 @@ const letters: Readonly<Record<string, string>> = {
   extended: 'x',
 };
 
-/** What the body must match, for Perl; empty: anything. */
+/** Returns the Perl regular expression that the response body must match. An empty string matches any body. */
 function bodyExpression({ regex, directive }: CheckedUrl, losses: Losses): string {
   if (!regex) return '';
   const { pattern, options, minOffset, maxOffset, noMatch } = regex;
@@ -363,12 +392,14 @@ function bodyExpression({ regex, directive }: CheckedUrl, losses: Losses): strin
   return noMatch ? `\\A(?![\\s\\S]*(?:${expression}))` : expression;
 }
 
-/** Lines `NAME=VALUE` of a section: several for a list, and none without a value. */
+/**
+ * The `NAME=VALUE` lines of a section in ldirectord.cf. A list gives one line per element, and undefined gives no line.
+ */
 type Settings = Readonly<Record<string, string | number | readonly string[] | undefined>>;
 
 const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
 
-/** A virtual server as ldirectord serves it, with a section for each service. */
+/** Formats a virtual server for ldirectord.cf, with one section for each of its services. */
 function virtualSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
   if (services.length === 0) return [];
   const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
@@ -403,7 +434,7 @@ function virtualSections({ server, services }: Served, mail: Settings, losses: L
   });
 }
 
-/** Why ldirectord cannot serve it. */
+/** Returns why ldirectord cannot serve a virtual server, or undefined if it can. */
 function problemOf(server: VirtualServer): string | undefined {
   const { protocol, families, realServers, sorryServer } = server;
   const [family = 'ipv4', second] = families;
@@ -428,7 +459,10 @@ function realLine(real: RealServer, request: string | undefined): string {
   ].join(' ');
 }
 
-/** Whole seconds, and as many consecutive failures as Keepalived has tries. */
+/**
+ * Returns ldirectord's interval and timeouts, rounded up to whole seconds, and a failure count that equals Keepalived's
+ * number of attempts.
+ */
 function timers(server: VirtualServer, kept: readonly Checker[]): Settings {
   const repeated = kept.filter((checker) => 'delayLoopMs' in checker);
   const shortest = (values: readonly number[], otherwise: number) =>
@@ -449,7 +483,10 @@ function timers(server: VirtualServer, kept: readonly Checker[]): Settings {
   };
 }
 
-/** Keywords of a virtual server, its real servers and its checks that ldirectord does not support, and what it does instead. */
+/**
+ * Maps each keyword of virtual servers, real servers and checks that ldirectord does not support to what ldirectord
+ * does instead.
+ */
 const lostKeywords = {
   alpha: 'in ldirectord a new server is always down until its first check succeeds',
   omega: 'ldirectord runs no commands when it stops',
@@ -466,7 +503,7 @@ const lostKeywords = {
   bind_if: 'ldirectord checks through the interface that the kernel chooses',
   fwmark: 'ldirectord does not mark its checks',
   fast_recovery: 'in ldirectord a server is always up again after one successful check',
-  // Read in ldirectord of resource-agents 4.12: it requests a URL with the address of the server.
+  // ldirectord of resource-agents 4.12 builds the URL from the IP address of the server, as its source code shows.
   enable_sni: 'ldirectord sends no host name in the TLS handshake: it uses the address of the server',
   misc_dynamic: 'ldirectord treats every exit code above 0 as a failure',
   helo_name: 'ldirectord only waits for the greeting of the mail server',
@@ -502,8 +539,9 @@ function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Loss
 }
 
 /**
- * The files with which ldirectord serves what a configuration's checkers served; with `losses`, what it does differently, and
- * `refused`, services that it cannot serve at all. `directives` are all of the node: its mail settings are among them.
+ * Generates ldirectord.cf and its helper scripts for the virtual servers of one node. The result also lists the
+ * `losses`, which ldirectord does differently, and the `refused` virtual servers, which it cannot serve at all.
+ * @param directives all directives of the node, from which the mail settings are read
  */
 export function ldirectordFiles(servers: readonly VirtualServer[], directives: readonly BoundDirective[]) {
   const losses = new Losses();
@@ -527,8 +565,9 @@ export function ldirectordFiles(servers: readonly VirtualServer[], directives: r
 }
 
 /**
- * A process for each service, so that each has its own interval, and none waits for the servers of another. A node on standby
- * keeps its services, which the connections need when it returns; and a start does not add a failed server for a moment.
+ * The global settings of ldirectord.cf. `fork` gives each service its own process, so that no service waits for the
+ * checks of another. `cleanstop=no` keeps the IPVS services of a node in standby, which open connections need when the
+ * node returns. `readdquiescent` keeps a start from briefly adding a failed server.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.
 fork=yes
@@ -536,7 +575,10 @@ autoreload=no
 cleanstop=no
 readdquiescent=yes`;
 
-/** What a virtual section, and the file's head, need to send mail as Keepalived did; nothing where it sent none. */
+/**
+ * Returns the global and per-service settings that make ldirectord send mail as Keepalived did. Both are empty if
+ * Keepalived sent none.
+ */
 function mailSettings(directives: readonly BoundDirective[]) {
   const recipients = findGlobalLines({ directives }, 'notification_email')
     .flatMap((list) => list.children)

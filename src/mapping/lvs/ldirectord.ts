@@ -31,7 +31,7 @@ export const ldirectord: Rule = {
       id: ids.take('ldirectord'),
       agent: 'ocf:heartbeat:ldirectord',
       attributes: { configfile: ldirectordFilePath },
-      // As the agent advertises them.
+      // These intervals and timeouts are the ones that the agent advertises in its metadata.
       operations: [
         { name: 'start', options: { timeout: '15s' } },
         { name: 'stop', options: { timeout: '15s' } },
@@ -44,13 +44,14 @@ export const ldirectord: Rule = {
         serving.flatMap(({ virtualServers }) => virtualServers.map(({ directive }) => directive)),
       ),
     });
-    // Keepalived balanced on every node, active or not.
+    // ldirectord runs as a clone, because Keepalived also balanced on every node, whether active or not.
     const clone = createClone(agent);
     const nodes = serving.map(({ node }) => node);
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
       createOrigin(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
-    // A node that returns gets the addresses after ldirectord has started; where that fails, it gets them all the same.
+    // A node that rejoins takes the VIPs only after ldirectord has started there. If that start fails, the node still
+    // takes them.
     const orders = groups.flatMap((group) => {
       const origin = createOrigin(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
@@ -125,7 +126,7 @@ const backToKeepalived =
   'If that matters for the service, translate without `--lvs ldirectord`. Keepalived then keeps running the health checks.';
 
 function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleOutcome[] {
-  // The lines of a dropped block have its reason, unless they have one of their own.
+  // A line inside a dropped block gets the reason of the block, unless the line has a reason of its own.
   const lost = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
       whole ? [...walkBound([directive])].map((line) => [line, what] as const) : [],
@@ -134,7 +135,7 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
   ]);
   const blocks = childrenNamed({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
-    // The program's name keeps its small letter.
+    // The reason is capitalised unless it begins with the program name ldirectord.
     ...[...lost].flatMap(([line, what]) =>
       assignOutcome(
         [line],
@@ -151,7 +152,10 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
   ];
 }
 
-/** A command can request a page in any way; it must be the only kind of check that the servers share. */
+/**
+ * Returns the workaround for a line that ldirectord does not support. For an HTTP check it suggests a MISC_CHECK
+ * command, which must then replace the check on all servers of the service.
+ */
 function wayOutOf({ keywords }: BoundDirective): string {
   const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
   return isOfPage && keywords.includes('url')
@@ -159,7 +163,7 @@ function wayOutOf({ keywords }: BoundDirective): string {
     : backToKeepalived;
 }
 
-/** The files with which SSL_GET checks identify themselves. */
+/** Assigns outcomes to the `SSL` block, which names the client certificate and CA files for SSL_GET checks. */
 function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean): RuleOutcome[] {
   const lines = [...walkBound(childrenNamed({ children: directives }, 'SSL'))];
   if (!usesTls)

@@ -49,7 +49,7 @@ export const virtualServer: Rule = {
     return [
       ...serving.map(onNode),
       {
-        // Once if every node of the cluster has it.
+        // If every node of the cluster needs the unit file, the plan lists it only once.
         files:
           serving.length === cluster.nodes.length
             ? [unitFile]
@@ -61,7 +61,7 @@ export const virtualServer: Rule = {
   },
 };
 
-/** What continues on a node. */
+/** Returns the part of the plan that keeps Keepalived running as the health checker on one node. */
 function onNode(configuration: NodeConfiguration): Contribution {
   const file = checkerFile(configuration);
   if (!file) return {};
@@ -113,8 +113,8 @@ function onNode(configuration: NodeConfiguration): Contribution {
 }
 
 /**
- * What only the checkers read. A setting that VRRP uses too, or a tracked object, is in the file as well; its outcome comes
- * from the rule or default outcome that handles it.
+ * Assigns outcomes to the lines that only the health checker uses. Settings and tracked objects that VRRP also uses are
+ * copied to the checker's file too, but get their outcome from another rule or from the default.
  */
 function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
@@ -155,7 +155,7 @@ function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile):
 
 const serverBlocks: readonly string[] = ['virtual_server', 'virtual_server_group', 'SSL'];
 
-/** Settings that only the checkers read, outside of their blocks. */
+/** Returns the settings outside the virtual server blocks that only the health checker uses. */
 export function checkerSettings({ directives }: NodeConfiguration): BoundDirective[] {
   return directives
     .flatMap((root) => [root, ...root.children])
@@ -172,7 +172,10 @@ const unitFile = {
   why: 'runs Keepalived without VRRP as a separate unit, which the cutover step starts; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not apply to it',
 } as const;
 
-/** A node whose file was not given may balance too: the file for its checkers cannot be written. */
+/**
+ * Warns about nodes whose configuration file was not given. They may have virtual servers too, but kp2pcm cannot write
+ * their health checker's file.
+ */
 function unknownCheckers(
   [first]: readonly NodeConfiguration[],
   { nodes }: RuleContext['cluster'],
@@ -225,7 +228,9 @@ export const syncDaemon: Rule = {
 
 type Found = NonNullable<ReturnType<typeof daemonOf>>;
 
-/** The synchronisation daemon of a node, with the lines that Keepalived ignores. */
+/**
+ * Returns the IPVS synchronisation daemon of a node, and the other `lvs_sync_daemon` lines, which Keepalived ignores.
+ */
 function daemonOf(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
   const others = [
@@ -240,7 +245,7 @@ function daemonOf(configuration: NodeConfiguration) {
 function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
-  // The rule for virtual servers handles a line that cannot be written.
+  // The rule for virtual servers reports a line that cannot be written to the checker's file.
   if (file?.unwritable.includes(directive)) return {};
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
     outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),
@@ -260,7 +265,10 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
   );
 }
 
-/** Sample files have the line on firewalls too: no connection uses IPVS there, unless another program configures it. */
+/**
+ * Reports an `lvs_sync_daemon` line in a cluster without virtual servers. The line is often copied from sample files,
+ * and has no effect unless another program configures IPVS.
+ */
 function nothingBalanced(found: readonly Found[]): Contribution {
   const [first, ...others] = found;
   if (!first) return {};
@@ -296,7 +304,7 @@ function nothingBalanced(found: readonly Found[]): Contribution {
   };
 }
 
-/** Options of ipvsadm 1.31 for those of lvs_sync_daemon, which have the same units. */
+/** Maps the options of `lvs_sync_daemon` to those of ipvsadm 1.31. Both use the same units. */
 const optionOf: Readonly<Record<string, string>> = {
   id: '--syncid',
   maxlen: '--sync-maxlen',

@@ -11,14 +11,14 @@ import { joinArguments, joinArgumentsPerNode } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { isEventSupported, type MovingGroup } from './moving-group.ts';
 
-/** What one node configures for an instance or a sync group: its notify scripts and mail. */
+/** The notify scripts and the mail setting that one node configures for an instance or a sync group. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {
   readonly scripts: readonly NotifyScript[];
-  /** Absent for a sync group. */
+  /** The instance itself. It is absent for a sync group. */
   readonly instance?: VrrpInstance;
 }
 
-/** An instance or a sync group that changes its state with a Pacemaker group and notifies scripts of it. */
+/** An instance or a sync group that can have notify scripts. Its state changes when its resource group moves. */
 export interface NotifyOwner {
   readonly type: 'INSTANCE' | 'GROUP';
   readonly name: string;
@@ -26,7 +26,10 @@ export interface NotifyOwner {
   readonly members: readonly MemberOf<NotifyMember>[];
 }
 
-/** The instances of a group in their order, then the sync group: Keepalived notifies in this order. */
+/**
+ * Lists the instances of a resource group and then its sync group, which is the order in which Keepalived runs their
+ * notify scripts.
+ */
 export function notifyOwners(group: MovingGroup): NotifyOwner[] {
   const { instances, syncGroups, name } = group.source;
   const memberOf = ({ directive, smtpAlert, notifyScripts: scripts }: VrrpInstance | SyncGroup) => {
@@ -44,7 +47,10 @@ export function notifyOwners(group: MovingGroup): NotifyOwner[] {
   return [...owners, { type: 'GROUP', name, group, members }];
 }
 
-/** Owners with notify scripts or a FIFO, without the scripts whose service the cluster runs instead. */
+/**
+ * Returns the instances and sync groups that have a notify script or a FIFO to notify. Scripts that a cluster service
+ * replaces are left out.
+ */
 export function findOwnersToNotify(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
@@ -64,7 +70,9 @@ export function findOwnersToNotify(
     );
 }
 
-/** The FIFOs of one node for VRRP, in the order in which Keepalived writes to them. */
+/**
+ * Returns the FIFOs that receive the VRRP state changes of one node, in the order in which Keepalived writes to them.
+ */
 export function fifosOf({ globals }: NodeConfiguration) {
   return [globals.notifyFifo, globals.vrrpNotifyFifo].flatMap(({ path, ...rest }) =>
     path === undefined ? [] : [{ path, ...rest }],
@@ -84,10 +92,9 @@ function fifoPaths(
 }
 
 /**
- * The parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective priority
- * from the location rules of its group.
- *
- * @param serviceRules the words of rules for services that replace checks
+ * Builds the parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective
+ * priority from the location rules of the resource group.
+ * @param serviceRules additional words for the parameter `rules`, for services that replace checks
  */
 export function notifyParameters(
   { members, type, name, group }: NotifyOwner,
@@ -149,13 +156,16 @@ function perNode(
   );
 }
 
-/** User and group of a script as the agents expect them; if empty, the agents choose as Keepalived does. */
+/**
+ * Returns the user and group of a script as words for an agent parameter. With an empty list, the agent uses
+ * Keepalived's default.
+ */
 export function accountWords(account: ScriptUser | undefined): string[] {
   if (!account) return [];
   return account.group === undefined ? [account.user] : [account.user, account.group];
 }
 
-/** Four words: attribute, comparison, value, score. */
+/** Encodes a location rule for the notify agent as four words: attribute, comparison, value and score. */
 function ruleWords(rule: Constraint, node: string): string[] {
   if (rule.kind === 'prefers' || rule.kind === 'avoids' || rule.kind === 'unreported') return [];
   if (rule.node !== undefined && rule.node !== node) return [];

@@ -13,23 +13,26 @@ function unitsOfService({ what }: Service): string[] {
   return unitsOfAgent(what.kind === 'agent' ? what.agent.value : names[what.kind]);
 }
 
-/** The unit of a systemd agent; each instance of a template is a separate unit. */
+/**
+ * Returns the unit that a `systemd:` or `service:` agent runs. Each instance of a template unit counts as a separate
+ * unit.
+ */
 export function systemdUnit(agent: string): string | undefined {
   return /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
 }
 
-/** How to disable the start at boot of a unit that the cluster runs, without stopping it now. */
+/** Returns the instruction for disabling the start of a unit at boot, without stopping the unit now. */
 export function notAtBoot(unit: string, nodes: string): string {
   const [, version, cluster] = /^postgresql@([\d.]+)-(.+?)(?:\.service)?$/.exec(unit) ?? [];
   return version === undefined
     ? `run \`systemctl disable ${unit}\` on ${nodes}, without --now`
-    : // A generator enables it again at each boot.
+    : // systemctl disable is not enough for PostgreSQL, because a systemd generator enables the unit again at each boot.
       `replace \`auto\` with \`manual\` in \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}`;
 }
 
 /**
- * Units of Debian and Ubuntu that run /bin/true and always stay active, each with an instance of the template that
- * does the work. Other distributions have a service of the same name.
+ * The units that only run /bin/true on Debian and Ubuntu and therefore always stay active, each with an example of the
+ * template instance that does the real work. On other distributions, the same names are ordinary services.
  */
 const wrappers: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'postgresql@15-main'],
@@ -37,7 +40,7 @@ const wrappers: ReadonlyMap<string, string> = new Map([
   ['openvpn', 'openvpn@NAME'],
 ]);
 
-/** Services of the plan whose failure Pacemaker may not notice. */
+/** Warns about resources whose systemd unit has no process of its own, so that Pacemaker may not notice a failure. */
 export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[] {
   return resources.flatMap((resource) => {
     const agent = resource.kind === 'primitive' ? resource.agent : '';
@@ -53,19 +56,27 @@ export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[]
   });
 }
 
-/** A service that the cluster runs: one of kp2pcm.yaml, or one that --manage-services has found. */
+/** A service that the cluster runs. It is either defined in kp2pcm.yaml or found by --manage-services. */
 export interface PlacedService extends Service {
-  /** By which checks and notify scripts name it. */
+  /** The unit names by which checks and notify scripts refer to this service. */
   readonly units: readonly string[];
-  /** The group that it follows. Undefined for a clone, and if the instance does not exist. */
+  /**
+   * The resource group that this service is a member of. It is undefined for a clone, and if the instance does not
+   * exist.
+   */
   readonly home?: MovingGroup | undefined;
-  /** The groups that need a clone. */
+  /** The resource groups that need this service, if it is a clone. */
   readonly needing: readonly (NeededBy & { readonly group: MovingGroup })[];
-  /** Of --manage-services. Stored plans, the scripts and verify know such a service by the rule of its origin. */
+  /**
+   * Set if --manage-services has found this service. Stored plans, the scripts and `verify` recognise such a service by
+   * the rule name in its origin.
+   */
   readonly found?: { readonly unit: string; readonly nodes: readonly string[]; readonly origin: Origin };
 }
 
-/** A service of kp2pcm.yaml with its groups. Members of a sync group with the same score share one colocation. */
+/**
+ * Links a service in kp2pcm.yaml to its resource groups. Instances of one sync group share one colocation constraint.
+ */
 export function placeService(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
   const needing = groupDependentsByResourceGroup(place.kind === 'clone' ? place.neededBy : [], groups);
@@ -77,15 +88,19 @@ export function placeService(service: Service, groups: readonly MovingGroup[]): 
   };
 }
 
-/** What kp2pcm.yaml would say of a unit, besides its place and its operations. */
+/**
+ * Describes a unit that --manage-services has found as if kp2pcm.yaml defined it. The caller adds its placement and
+ * operations.
+ */
 export function foundUnit(id: string, at: Span, found: NonNullable<PlacedService['found']>) {
   const what = { kind: 'agent', agent: { value: `systemd:${found.unit}`, at } } as const;
   return { name: { value: id, at }, what, parameters: [], meta: [], units: [found.unit], found };
 }
 
 /**
- * Where a service runs, seen from a group; the group with which it moves (for a clone the same group); and the score with
- * which the group needs a clone. Undefined if the instance does not exist.
+ * Returns where a service runs relative to a resource group. `home` is the group that the service moves with, or the
+ * given group for a clone. `score` is the score with which the group needs a clone. Returns undefined if the service
+ * follows an instance that does not exist.
  */
 export function placeOf({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
@@ -96,22 +111,25 @@ export function placeOf({ place, home, needing }: PlacedService, group: MovingGr
   return home && ({ runs, home, score: undefined } as const);
 }
 
-/** Its name in a sentence. */
+/** Returns the name of a service for use in a message, and mentions kp2pcm.yaml if the service is defined there. */
 export function serviceInWords({ name, found }: PlacedService): string {
   return found ? name.value : `${name.value} of kp2pcm.yaml`;
 }
 
 /**
- * Agents that open data which only one node may write at a time, by the last part of their names. A node that only seems
- * to have failed may continue to write: without fencing that destroys the data.
+ * Matches the agents whose data only one node may write at a time. Without fencing, a node that only seems to have
+ * failed may keep writing and destroy the data.
  */
 export const dataAgents =
   /(?:^|:)(?:Filesystem|nfsserver|exportfs|LVM|LVM-activate|clvm|drbd|ZFS|Raid1|mdraid|crypt|iscsi|iSCSITarget|iSCSILogicalUnit|VirtualDomain|mysql|mariadb|pgsql|oracle|db2)$/;
 
-/** File systems that several nodes may mount: from a server, which coordinates the writers itself, or in memory. */
+/**
+ * Matches the file system types that several nodes may safely mount at once: network, cluster and in-memory file
+ * systems.
+ */
 export const sharedTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
 
-/** Whether data may be destroyed if two nodes run the service. */
+/** True if running the service on two nodes at once may destroy data. */
 export function holdsData({ what, parameters, place }: Service): boolean {
   switch (what.kind) {
     case 'nginx':

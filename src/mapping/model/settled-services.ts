@@ -30,12 +30,12 @@ import {
   trackingOf,
 } from './tracking.ts';
 
-/** A vrrp_script or vrrp_track_process, and what it checks. */
+/** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
 type Asking = ReturnType<typeof askingChecks>[number];
 
 function askingChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
-  // There may be thousands of both.
+  // The effects are indexed by check, because a configuration may have thousands of checks and groups.
   const effects = groups.flatMap((group) =>
     trackingOf(group.source).effects.map((effect) => ({ group, effect })),
   );
@@ -52,17 +52,22 @@ function askingChecks({ scripts, processes }: Checks, { groups, companion }: Sur
       kind,
       name,
       check,
-      /** True if kp2pcm.yaml names its service. */
+      /** True if kp2pcm.yaml names the service that this check tests. */
       isDeclared: unit !== undefined,
-      /** What the definitions of all nodes ask for, if it is the same one thing. */
+      /**
+       * The service or host that the check tests. It is undefined unless it is recognised and is the same on all nodes.
+       */
       idiom: isAlike ? idiom : undefined,
-      /** The shortest of all nodes. Keepalived notices the end of a process at once. */
+      /**
+       * The shortest interval of the check on any node. A process check counts as one second, because Keepalived
+       * notices the exit of a process at once.
+       */
       intervalMs: Math.min(
         ...variants.map(({ definition }) => ('intervalMs' in definition ? definition.intervalMs : 1000)),
       ),
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
-      /** Its effects on the groups that track it. */
+      /** The resource groups that track this check, each with the effects of the check on it. */
       tracked: [...byGroup].map(([group, own]) => ({ group, effects: own.map(({ effect }) => effect) })),
     };
   };
@@ -76,20 +81,21 @@ export function keyOf({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): strin
   return `${kind} ${name}`;
 }
 
-/** A service of the cluster that a check of a group asks for. */
+/** A check of one resource group, paired with the cluster service that the check tests. */
 export type AskedService = ReturnType<typeof findAsked>[number];
 
-/** A service for which a check asks, by this unit. */
+/** A cluster service that a check tests, and the unit name by which the check refers to it. */
 interface FoundService {
   readonly service: PlacedService;
   readonly unit: string;
-  /** The check does more, or something else. */
+  /** True if the check may test more than this service, or something else. */
   readonly isGuess: boolean;
 }
 
 /**
- * @param servicesOf the services for which a check asks
- * @param told ids of groups whose notify scripts or FIFOs are notified of checks
+ * Pairs each check of each resource group with the service that it tests, and decides what becomes of the check.
+ * @param servicesOf returns the services that a check tests
+ * @param told the IDs of the groups whose notify scripts or FIFOs are notified of check results
  */
 function findAsked(
   asking: readonly Asking[],
@@ -100,37 +106,37 @@ function findAsked(
     servicesOf(check).flatMap((asked) =>
       check.tracked.flatMap(({ group, effects }) => {
         const place = placeOf(asked.service, group);
-        // With reverse the service should not run: that is another condition.
+        // A check with `reverse` requires that the service is not running, so the service cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [{ ...check, ...asked, ...place, group, effects, isTold: told.has(group.id) }];
       }),
     ),
   );
-  // If several services match, the check is for the one that the group contains or, failing that, needs.
+  // If several services match a check, a member of the group is preferred, and then a clone that the group needs.
   const nearness = ({ runs, score }: (typeof found)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
   const placeKey = (object: (typeof found)[number]) => `${keyOf(object)} ${object.group.id}`;
   const there = groupedBy(found, placeKey);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
   const becomesOf = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
-    // The cluster monitors the members of a group: the check is not needed.
+    // The cluster monitors the members of a group itself, so the check is not needed.
     if (runs === 'in the group' && !isGuess) return 'member';
-    // The check applies, but succeeds on one node only: a warning.
+    // The check stays but can succeed on one node only, which causes a warning.
     if (runs !== 'on every node') return 'distant';
-    // With a score, the colocation replaces the check.
+    // If the group needs the clone with a score, a colocation constraint replaces the check.
     return score === undefined ? 'counted' : 'needed-by';
   };
   return found
     .filter((object) => there.get(placeKey(object))?.every((other) => nearness(other) <= nearness(object)))
     .map((object) => {
       const same = found.filter(({ group, service }) => group === object.group && service === object.service);
-      /** The sum of the weights of all checks of the service. */
+      /** The combined weight of all checks with which this group tests the service. */
       const weight = object.service.found ? object.score : togetherOf(same.flatMap(({ effects }) => effects));
       return { ...object, weight, becomes: becomesOf(object) };
     });
 }
 
-/** What several checks of a service take from a node's score together, as a score for needed-by. */
+/** Adds up the weights of several checks of one service, and returns the equivalent score for needed-by. */
 export function togetherOf(effects: readonly Pick<TrackEffect, 'weight' | 'name'>[]): NeededBy['score'] {
   const weights = [...new Map(effects.map(({ name, weight }) => [name, Math.abs(weight)])).values()];
   if (weights.includes(0)) return 'INFINITY';
@@ -139,8 +145,8 @@ export function togetherOf(effects: readonly Pick<TrackEffect, 'weight' | 'name'
 }
 
 /**
- * The services that a check asks for. A script that does more, or something else, may contain the name of one:
- * `check_nginx.sh`; that matters if the service does not run on every node.
+ * Returns the cluster services that a check tests. For a script that is not recognised, it guesses from names such as
+ * `check_nginx.sh`. It guesses only services that do not run on every node, because only those can make the check fail.
  */
 function servicesAskedBy(
   { kind, name, idiom, check: { variants } }: Asking,
@@ -160,11 +166,10 @@ function servicesAskedBy(
 }
 
 /**
- * What --manage-services makes of checks that only ask for a service: a clone, or the reason why not. If two check one
- * service, the first becomes the service.
- *
- * @param isTaken whether it asks for a service that the cluster runs already
- * @param isStopped whether a notify script may stop its service
+ * Decides for --manage-services which checks become a clone of the service that they test, and records why the others
+ * stay checks. If two checks test the same service, the first one becomes the clone.
+ * @param isTaken true if the check tests a service that the cluster already runs
+ * @param isStopped true if a notify script may stop the service of the check
  */
 function takeOver(
   asking: readonly Asking[],
@@ -174,10 +179,10 @@ function takeOver(
 ) {
   const own = new Set<string>();
   const whyStays = (unit: string, check: Asking) => {
-    // kp2pcm.yaml has it, or it replaces notify scripts: a service is one resource.
+    // A service can be only one resource, and kp2pcm.yaml or a notify script has already provided this one.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // A colocation applies to all nodes while the service runs; it cannot require that the service does not run.
+    // A colocation constraint has one score for all nodes, and cannot require that the service is not running.
     return own.has(unit) || !check.tracked.every(hasOneWeight) ? 'weights' : undefined;
   };
   const clones = new Map<Asking, FoundService>();
@@ -197,7 +202,7 @@ function takeOver(
 function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
-  // 60 less where it does not run is equivalent to 60 more where it does.
+  // A penalty where the service is not running is equivalent to a bonus of the same size where it is running.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
     instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? at },
@@ -211,13 +216,16 @@ function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedServ
   };
 }
 
-/** Whether all nodes of a group track something with the same weight, without reverse. */
+/** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
 export function hasOneWeight({ group, effects }: Asking['tracked'][number]): boolean {
   const [rule, ...others] = rulesPerNode(configuredNodes(group), effects);
   return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
-/** The notify scripts of a group that are run, those of its instances first, and what they do if it is only one thing. */
+/**
+ * Lists the notify scripts of a resource group that the cluster can run, with those of the instances first. `call` is
+ * set for a script that only starts or stops one service.
+ */
 export function scriptsOf(group: MovingGroup) {
   return notifyOwners(group).flatMap(({ members }) =>
     members.flatMap(({ node, configured }) =>
@@ -228,7 +236,10 @@ export function scriptsOf(group: MovingGroup) {
   );
 }
 
-/** The files that they run, each once; `/etc/init.d/X start` is no such file. */
+/**
+ * Lists the files that the notify scripts of a resource group run, without duplicates. Service commands such as
+ * `/etc/init.d/X start` are left out.
+ */
 export function scriptFilesOf(group: MovingGroup): string[] {
   const files = scriptsOf(group).flatMap(({ script, call }) =>
     call ? [] : (scriptFileOf(script.argv) ?? []),
@@ -236,7 +247,7 @@ export function scriptFilesOf(group: MovingGroup): string[] {
   return [...new Set(files)];
 }
 
-/** A notify script that does nothing but start or stop what a service of the cluster runs. */
+/** A notify script that only starts or stops a service that the cluster runs. */
 export type CalledService = ReturnType<typeof findCalled>[number];
 
 function findCalled(groups: readonly MovingGroup[], services: readonly PlacedService[]) {
@@ -251,24 +262,26 @@ function findCalled(groups: readonly MovingGroup[], services: readonly PlacedSer
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
       );
-      // The cluster treats anything else that it does as a failure, or reverts it.
+      // Any other start or stop conflicts with the cluster, which treats it as a failure or reverts it.
       const isAgainst = !isLeft && !(runs === 'on every node' && call.verb === 'start');
       return [{ script, call, service, group, stopsInBackup, isLeft, isAgainst }];
     });
   });
 }
 
-/** What the cluster does by itself with a member of a group. */
+/**
+ * True if the cluster does the same as this command to a group member: start it in MASTER, and stop it in other states.
+ */
 function isAlike({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
   return verb === 'start' ? event === 'master' : !['master', 'any'].includes(event);
 }
 
 /**
- * The services that can replace notify scripts.
- *
- * @param owners instances and sync groups with notify scripts, in the configuration or in a plan: the Pacemaker group with
- * which each changes its state, and the commands of each node that configures the group
- * @param taken units that something else runs
+ * Finds the services that notify scripts only start in MASTER and stop in other states. A group member can replace
+ * those scripts.
+ * @param owners the instances and sync groups that have notify scripts, each with its resource group and the commands
+ * of each node
+ * @param taken the units that the cluster already runs
  */
 export function followingServices<Command extends Pick<NotifyScript, 'argv'> & { readonly event: string }>(
   owners: readonly { readonly group: string; readonly nodes: readonly (readonly Command[])[] }[],
@@ -291,7 +304,8 @@ export function followingServices<Command extends Pick<NotifyScript, 'argv'> & {
   return [...groupedBy(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
-    // One that a script of another group starts or stops too is left to the scripts: the cluster would see that as a failure.
+    // A service stays with the scripts if another group also starts or stops it, because the cluster would see that as
+    // a failure.
     const areTwins =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -306,9 +320,8 @@ export function followingServices<Command extends Pick<NotifyScript, 'argv'> & {
 }
 
 /**
- * What --manage-services makes of notify scripts: members of their groups.
- *
- * @param taken units that something else runs
+ * Creates the group members that replace notify scripts with --manage-services.
+ * @param taken the units that the cluster already runs
  */
 function findNotified(
   groups: readonly MovingGroup[],
@@ -322,7 +335,7 @@ function findNotified(
       const isOnAll = [...configuredNodes(group)].every((node) =>
         members.some((member) => member.node === node),
       );
-      // A node that lacks the instance runs no script.
+      // A node without this instance runs no script, so it is represented by an empty list.
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
@@ -338,9 +351,9 @@ function findNotified(
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
-      // A stop that fails would otherwise block the addresses, or fence the node, where Keepalived released them. systemd
-      // gives a unit 90 s (DefaultTimeoutStartSec and DefaultTimeoutStopSec, systemd-system.conf(5)); an operation may not
-      // end before.
+      // A failed stop is ignored. It would otherwise block the VIPs or fence the node, whereas Keepalived released the
+      // VIPs. The timeouts must exceed the 90 s that systemd gives a unit (DefaultTimeoutStartSec and
+      // DefaultTimeoutStopSec in systemd-system.conf(5)).
       operations: [
         { name: 'start', timeout: '100s' },
         { name: 'stop', timeout: '100s', onFail: 'ignore' },
@@ -349,10 +362,10 @@ function findNotified(
   });
 }
 
-/** The decisions about services that checks ask for and that notify scripts start and stop. */
+/** The decisions about which cluster services replace checks and notify scripts. */
 export type SettledServices = ReturnType<typeof settleServices>['services'];
 
-/** What the checks are settled with. */
+/** The input, besides the checks themselves, that the decisions about services depend on. */
 interface Surroundings {
   readonly cluster: FailoverCluster;
   readonly groups: readonly MovingGroup[];
@@ -360,9 +373,9 @@ interface Surroundings {
 }
 
 /**
- * Decides about all services, and returns the checks that are still used.
- *
- * @param ids for the services that the cluster runs instead of checks and notify scripts; without it there are none
+ * Decides which services the cluster runs, and which checks and notify scripts they replace. Also returns the checks
+ * that remain.
+ * @param ids provides IDs for the services that --manage-services creates; if undefined, none are created
  */
 export function settleServices(found: Checks, surroundings: Surroundings, ids: ElementIds | undefined) {
   const { cluster, groups, companion } = surroundings;
@@ -416,24 +429,29 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
       processes: counting('process', found.processes),
     },
     services: {
-      /** Those of the companion file, and those that --manage-services has found. */
+      /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
       all: [...own, ...notified, ...[...clones.values()].map(({ service }) => service)],
       asked,
       called,
       storageScripts,
-      /** Checks of a service that --manage-services leaves. */
+      /** The checks that test a service but that --manage-services does not replace, each with the reason. */
       staying: staying.filter((check) => !gone.has(keyOf(check))),
       waitingFor,
       pings: pings.map(onAllNodes),
-      /** Checks that no longer exist as checks, as `script NAME` and `process NAME`. */
+      /**
+       * The keys (`script NAME` or `process NAME`) of the checks that a service or a ping agent replaces completely.
+       */
       gone,
-      /** Notify scripts that are no longer run. */
+      /** The notify scripts that no longer run, because a cluster resource replaces them. */
       replaced,
     },
   };
 }
 
-/** The process that a check names may belong to a unit with another name, which a notify script of its group stops. */
+/**
+ * True if a notify script may stop the service that a check tests. The checked process may belong to a unit with a
+ * different name, so any stop command counts unless it is clearly for another service.
+ */
 function mayBeStopped({ tracked, idiom }: Asking, replaced: ReadonlySet<NotifyScript>): boolean {
   return tracked
     .flatMap(({ group }) => scriptsOf(group))
@@ -442,7 +460,7 @@ function mayBeStopped({ tracked, idiom }: Asking, replaced: ReadonlySet<NotifySc
     );
 }
 
-/** The services that replace notify scripts and that a check asks for. */
+/** Returns the services that a check tests, among those that replace notify scripts. */
 function findStoppedServices(
   check: Asking,
   notified: readonly PlacedService[],
@@ -456,7 +474,10 @@ function findStoppedServices(
   );
 }
 
-/** How a check asks for a unit that notify scripts stop, on any node; a guess does not count. */
+/**
+ * Returns whether a check tests only this unit (`only`) or more than this unit (`also`), collected over all nodes. The
+ * unit is one that notify scripts stop. Mere guesses are left out.
+ */
 function answersOf(check: Asking, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !asksForOther(check.idiom, unit)) return new Set<Answer>(['only']);
   const own = stopped.filter(
@@ -465,7 +486,10 @@ function answersOf(check: Asking, unit: string, stopped: readonly StoppedCheck[]
   return new Set(own.map(({ asks }) => asks).filter((asks) => asks !== 'perhaps'));
 }
 
-/** Whether a check would stay, and might keep a group off every node until a member runs that starts after the addresses. */
+/**
+ * True if making the unit a group member could cause a deadlock. The check would stay and ban every node until the unit
+ * runs, but the unit would start only after the VIPs.
+ */
 function mayWait(check: Asking, unit: string, id: string, stopped: readonly StoppedCheck[]): boolean {
   const effects = check.tracked.find(({ group }) => group.id === id)?.effects ?? [];
   if (!effects.some(({ weight }) => weight === 0) || asksForOther(check.idiom, unit)) return false;
@@ -473,7 +497,10 @@ function mayWait(check: Asking, unit: string, id: string, stopped: readonly Stop
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 
-/** One agent for all nodes, whatever their intervals: pcs refuses two agents that keep one attribute. */
+/**
+ * Merges the variants of a ping check into one agent for all nodes, even if their intervals differ. pcs refuses two
+ * ping agents that set the same attribute.
+ */
 function onAllNodes({ check, nodes, definitions: directives }: Asking): Asking['check'] {
   return {
     ...check,
@@ -481,7 +508,9 @@ function onAllNodes({ check, nodes, definitions: directives }: Asking): Asking['
   };
 }
 
-/** What --manage-services would make of checks: found in the same way, with ids that are not used. */
+/**
+ * Lists the checks that --manage-services would replace, and the agent for each. It does not use up any resource IDs.
+ */
 export function findCheckOffers(found: Checks, surroundings: Surroundings): CheckOffer[] {
   const { asked, gone } = settleServices(found, surroundings, new ElementIds()).services;
   const replaced = new Set(asked.filter(({ service }) => service.found).map(keyOf));

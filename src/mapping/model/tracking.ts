@@ -15,37 +15,40 @@ import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { LocationRule } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
 
-/** A tracked object by its name, with the block that defines it; an interface has none. */
+/** The name of a tracked object and the block that defines it. A tracked interface has no such block. */
 export interface Definition {
   readonly name: string;
   readonly directive?: BoundDirective;
 }
 
-/** A tracked object by its name, and the agents that monitor it. */
+/** A tracked object, such as a script or an interface, and the agents that monitor it. */
 export interface ObjectCheck<One> {
   readonly name: string;
-  /** The common key of its effects. */
+  /** The key that `checkKeyOf` returns for every effect of this object. */
   readonly key: string;
-  /** One agent for all nodes whose definition is the same. */
+  /** There is one variant, and therefore one agent, for each set of nodes that define the object in the same way. */
   readonly variants: readonly Variant<One>[];
-  /** Groups for which a service of the companion file replaces its weight. */
+  /** The IDs of the resource groups in which a cluster service replaces this check. */
   readonly notCountedBy?: ReadonlySet<string>;
-  /** Groups that use it, but whose entries another rule handles. */
+  /**
+   * The IDs of the resource groups that use this check, but whose tracking entries get their outcomes from another
+   * rule.
+   */
   readonly spokenForIn?: ReadonlySet<string>;
 }
 
 export interface Variant<One> {
-  /** Id of the agent. */
+  /** The resource ID of the agent. */
   readonly id: string;
-  /** Of the node, kept by the agent. */
+  /** The name of the node attribute that the agent sets. */
   readonly attribute: string;
   readonly definition: One;
-  /** The definitions of the nodes that have a file. */
+  /** The blocks that define the object, one for each node whose configuration file was given. */
   readonly directives: readonly BoundDirective[];
   readonly nodes: readonly string[];
 }
 
-/** The checks that the groups need, by their kind. */
+/** The checks that the resource groups need, sorted by the kind of tracked object. */
 export type Checks = {
   readonly scripts: readonly ObjectCheck<VrrpScript>[];
   readonly links: readonly ObjectCheck<Definition>[];
@@ -54,22 +57,28 @@ export type Checks = {
   readonly sessions: readonly ObjectCheck<BfdInstance>[];
 };
 
-/** The effect of a tracked object on one group on one node. */
+/** The effect of a tracked object on one resource group on one node. */
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
-  /** The instance's own interface, whose failure is FAULT anyway: while the node may run the group, its weight never changes. */
+  /**
+   * True for the instance's own interface. Its failure always means FAULT, so its weight is constant while the node can
+   * run the group.
+   */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
 };
 
-/** What is tracked for a group, node by node, after Keepalived's rules. Files and BFD sessions were already resolved when the files were read. */
+/**
+ * Returns what each node tracks for a group, after applying Keepalived's rules for weights and sync groups. Tracked
+ * files and BFD sessions were already resolved when the configuration was read.
+ */
 export function trackingOf(group: FailoverGroup) {
   const known = trackings.get(group) ?? readTracking(group);
   trackings.set(group, known);
   return known;
 }
 
-/** Kept, since several rules need it for the same group. */
+/** The results are cached, because several rules need the tracking of the same group. */
 const trackings = new WeakMap<FailoverGroup, ReturnType<typeof readTracking>>();
 
 function readTracking(group: FailoverGroup) {
@@ -82,7 +91,8 @@ function readTracking(group: FailoverGroup) {
     })),
   );
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
-  // Entries of the sync group itself apply to every member, as hard conditions if one of them has priority 255.
+  // The entries of the sync group itself apply to every member. If a member has priority 255, their weights become 0,
+  // so that a failure means FAULT.
   const owners = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
@@ -94,25 +104,32 @@ function readTracking(group: FailoverGroup) {
   const effects = eachOnce([...own, ...shared]);
   const counted = new Set(effects.map(objectOf));
   return {
-    /** Of entries. */
+    /** The effects of all tracking entries that Keepalived uses. */
     effects,
-    /** Interfaces whose failure puts the group's instance into FAULT without any track_interface. */
+    /** The interfaces whose failure puts an instance of the group into FAULT even without a track_interface entry. */
     links,
-    /** All that is monitored: these links, and the other effects. */
+    /** Everything that an agent must monitor: the interfaces in `links` and the objects of the other effects. */
     watched: [...links, ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(objectOf(effect)))],
-    /** Entries that Keepalived drops, and why; the object may still count by another entry, such as one of the sync group. */
+    /**
+     * The entries that Keepalived ignores, each with the reason. `isCounted` is true if the object still counts through
+     * another entry, such as one of the sync group.
+     */
     dropped: entries.flatMap(({ effect, why }) =>
       why ? effect.from.map((from) => ({ from, ...why, isCounted: counted.has(objectOf(effect)) })) : [],
     ),
-    /** Weighted entries that only some members of a sync group have: alone they do not move the group in Keepalived. */
+    /**
+     * The weighted entries that only some members of a sync group have. In Keepalived, such an entry alone does not
+     * move the group.
+     */
     partial: partialEntries(group, own, [...links, ...shared]),
   };
 }
 
 /**
- * An instance with priority 255 drops weighted entries. So does a member of a sync group without sync_group_tracking_weight,
- * except for interfaces and processes, whose weights apply anyway (measured with 2.2.7, which logs that it ignores those of
- * interfaces).
+ * Returns why Keepalived ignores a tracking entry, or undefined if it uses the entry. An instance with priority 255
+ * ignores all weighted entries. A member of a sync group without sync_group_tracking_weight ignores weighted scripts.
+ * Its weights for interfaces and processes still apply, although Keepalived 2.2.7 logs that it ignores those of
+ * interfaces (measured).
  */
 function whyDropped({ kind, weight }: ObjectEntry, { priority }: VrrpInstance, sync: SyncGroup | undefined) {
   if (weight === 0) return undefined;
@@ -123,7 +140,7 @@ function whyDropped({ kind, weight }: ObjectEntry, { priority }: VrrpInstance, s
   return { reason, isSyncWeight: true };
 }
 
-/** The remaining entries of an instance. */
+/** Returns the track_script and track_interface entries of an instance, without those that Keepalived ignores. */
 export function trackedByInstance(
   instance: VrrpInstance,
   sync: SyncGroup | undefined,
@@ -135,12 +152,15 @@ export function trackedByInstance(
   return { trackScripts: left('script'), trackInterfaces: left('interface') };
 }
 
-/** The interface that Keepalived monitors as the instance's own: none with dont_track_primary. */
+/** Returns the interface that Keepalived monitors as the instance's own, or undefined with dont_track_primary. */
 function ownLink({ tracksOwnInterface, interface: own }: VrrpInstance): string | undefined {
   return tracksOwnInterface.value ? own.value : undefined;
 }
 
-/** Including the interfaces of the addresses, except with no_track. */
+/**
+ * Returns the interfaces that Keepalived monitors implicitly: each instance's own, and those of its VIPs without
+ * no_track.
+ */
 function watchedLinks(group: FailoverGroup): TrackEffect[] {
   const links = membersOf(group).flatMap(({ node, configured }) => {
     const own = { name: ownLink(configured), from: configured.interface.from ?? configured.directive };
@@ -158,7 +178,10 @@ function watchedLinks(group: FailoverGroup): TrackEffect[] {
 export const partialExample =
   'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
 
-/** @param others what applies to all members */
+/**
+ * Finds the weighted entries that only some members of a sync group have.
+ * @param others the effects that apply to all members
+ */
 function partialEntries(
   group: FailoverGroup,
   own: readonly TrackEffect[],
@@ -167,7 +190,8 @@ function partialEntries(
   const members = groupedBy(membersOf(group), ({ node }) => node);
   const sameness = (effect: TrackEffect) => `${objectOf(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupedBy([...own, ...others], sameness);
-  // An object that is also a hard condition moves all members, whatever its weight for one of them.
+  // An object that is also tracked with weight 0 moves all members when it fails, so its weighted entries do not
+  // matter.
   const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(objectOf));
   const partial = own.filter((effect) => {
     const alike = counts.get(sameness(effect))?.length ?? 0;
@@ -176,7 +200,10 @@ function partialEntries(
   return new Set(partial.flatMap(({ from }) => from));
 }
 
-/** The entry of an instance or a sync group for an object, in one line or, up to 1.4, in several. */
+/**
+ * The tracking entry of an instance or sync group for one object. Up to Keepalived 1.4, an entry can consist of several
+ * lines.
+ */
 type ObjectEntry = Omit<TrackEntry, 'from'> & {
   readonly kind: TrackedKind;
   readonly from: readonly [BoundDirective, ...BoundDirective[]];
@@ -185,7 +212,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function entriesOf(source: TrackLists): ObjectEntry[] {
   const ofKind = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupedBy(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // Weights of one name add up. Only the difference between up and down matters, not the sign.
+      // The weights of several lines for one object add up. Their signs are ignored, because only the difference
+      // between up and down matters.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
@@ -202,7 +230,10 @@ function entriesOf(source: TrackLists): ObjectEntry[] {
   ];
 }
 
-/** If several members of a group track one object on one node, it applies once, and as a hard condition if it is one for any. */
+/**
+ * Merges the effects of an object that several members of a group track on the same node. If any member tracks it with
+ * weight 0, the merged effect has weight 0.
+ */
 function eachOnce(effects: readonly TrackEffect[]): TrackEffect[] {
   return [...groupedBy(effects, objectOf).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
@@ -210,12 +241,15 @@ function eachOnce(effects: readonly TrackEffect[]): TrackEffect[] {
   }));
 }
 
-/** The object on its node. */
+/** Returns a key that identifies the tracked object on its node. */
 function objectOf({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 
-/** A file has a check for each weight that it is tracked with, since the value times the weight is the score. */
+/**
+ * Returns the key of the check that monitors the object of an effect. A file needs a separate check for each weight,
+ * because its agent multiplies the value by the weight.
+ */
 export function checkKeyOf({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
@@ -224,7 +258,10 @@ export function configuredNodes({ source }: MovingGroup): ReadonlySet<string> {
   return new Set(membersOf(source).map(({ node }) => node));
 }
 
-/** The effects of one object on a group: one rule for all nodes where they are equal on all, or one for each. */
+/**
+ * Decides which location rules the effects of one object need: a single rule if the effect is the same on all nodes, or
+ * else one rule per node.
+ */
 export function rulesPerNode(
   nodes: ReadonlySet<string>,
   effects: readonly TrackEffect[],
@@ -239,8 +276,8 @@ export function rulesPerNode(
 }
 
 /**
- * Keepalived's table of weights: by how much an object changes a node's score, with its sign, and in which state of the
- * object. While the state is unknown, the weight has no effect.
+ * Converts a Keepalived weight to a score, and returns the state of the tracked object in which the score applies.
+ * While the state is unknown, the weight has no effect.
  */
 export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
   readonly score: LocationRule['score'];
@@ -251,14 +288,17 @@ export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'r
   return weight > 0 ? { score: weight * sign, when: 'up' } : { score: weight * sign, when: 'down' };
 }
 
-/** How much weights change a node's priority. */
+/** Computes the range by which the weights of tracked objects can change the priority of a node. */
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
-    /** What never changes: the weights of BFD sessions that are always down, and of own interfaces, which must be up. */
+    /**
+     * The part of the change that is constant. It comes from BFD sessions that are always down, and from the instance's
+     * own interface, which must be up.
+     */
     constant: 0,
     lowest: 0,
     highest: 0,
-    /** The sum of all possible changes, without their signs. */
+    /** The sum of the absolute values of all changes that can vary. */
     reach: 0,
   };
   for (const effect of effects) {
@@ -266,7 +306,8 @@ export function computeWeightRange(effects: readonly TrackEffect[], node: string
     if (effect.node !== node || score === '-INFINITY') continue;
     const state = effect.isNeverUp ? 'down' : effect.isOwn ? 'up' : undefined;
     const constant = when === state ? score : 0;
-    // The number in a file times its weight changes a priority by at most 253, up or down: beyond that it is FAULT, or limited.
+    // A tracked file changes the priority by at most 253 in either direction. A lower value means FAULT, and a higher
+    // one is capped.
     const most = state ? 0 : effect.kind === 'file' ? 253 : Math.abs(score);
     sum.constant += constant;
     sum.lowest += constant - (effect.kind === 'file' || score < 0 ? most : 0);

@@ -26,13 +26,18 @@ import { joinArguments } from '../script-arguments.ts';
 
 type MailRecipient = ReturnType<typeof recipientsOf>[number];
 
-/** All lines of a node that shape its mail, entries included, and those of further keywords. */
+/**
+ * Returns the global lines that configure the mail of a node, including each recipient line and the lines with the
+ * `further` keywords.
+ */
 function mailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
   return [...walkBound(findGlobalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
 
-/** Addresses with the lines that name them, and why the alert cannot use one. */
+/**
+ * Returns the mail recipients of a node. Each has its source line and, if the alert cannot use the address, the reason.
+ */
 function recipientsOf(sender: NodeConfiguration) {
   const entries = findGlobalLines(sender, 'notification_email').flatMap(({ children }) =>
     children.filter(({ kind, verdict }) => kind === 'entry' && !verdict),
@@ -42,7 +47,10 @@ function recipientsOf(sender: NodeConfiguration) {
   );
 }
 
-/** The settings of mail, their options of the alert, and how many words of a line are used. */
+/**
+ * Maps each mail keyword to an option of the alert, and gives the number of arguments that the option takes from the
+ * line.
+ */
 const settings = [
   { keyword: 'notification_email_from', option: 'sender', count: 1 },
   { keyword: 'smtp_server', option: 'server', count: 2 },
@@ -50,13 +58,13 @@ const settings = [
   { keyword: 'no_email_faults', option: 'no_email_faults', count: 0 },
 ] as const;
 
-/** The last line of each setting wins. */
+/** Returns the arguments of a global mail setting. If the keyword appears several times, the last line wins. */
 function lastWords(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
   const line = findGlobalLines(sender, keyword).at(-1);
   return line ? (count === 0 ? ['true'] : argumentsOf(line).slice(0, count)) : [];
 }
 
-/** The mail settings of all nodes in one alert: the common ones, and those of nodes that differ. */
+/** The mail settings of all nodes, merged into one alert. It has common values, and overrides for nodes that differ. */
 type MailAcrossNodes = ReturnType<typeof mailAcrossNodes>;
 
 function mailAcrossNodes(
@@ -64,7 +72,7 @@ function mailAcrossNodes(
   sending: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
 ) {
-  // An alert cannot identify a node whose name is assumed.
+  // The alert can apply a per-node setting only if the real name of that node is known.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
   const unnamed = sending.filter((sender) => !isNamed(sender));
@@ -73,7 +81,7 @@ function mailAcrossNodes(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => lastWords(sender, keyword, count);
-    // A node whose name is assumed can only use the common settings: so they are those of the first such node, if there is one.
+    // A node whose name is assumed can only use the common settings, so the first such node provides them.
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
@@ -89,12 +97,13 @@ function mailAcrossNodes(
     const [id] = lastWords(sender, 'router_id', 1);
     return id === undefined || id === sender.node || !isNamed(sender) ? [] : [sender.node, id];
   });
-  /** Recipients of other nodes. */
+  /** Returns the recipients that only other nodes have, and that must get no mail from this node. */
   const excluded = (sender: NodeConfiguration) => {
     const written = new Set(recipientsOf(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
-  // Instances about which a node sends no mail, but another does: node, type and name of each.
+  // This list has three words (node, type and name) for each instance or sync group whose mail is turned off on one
+  // node but on elsewhere.
   const silent = configurations
     .filter(isNamed)
     .flatMap(({ node }) =>
@@ -105,9 +114,9 @@ function mailAcrossNodes(
       ),
     );
   return {
-    /** The recipients of all nodes, each once. */
+    /** The usable recipients of all nodes, without duplicates. */
     recipients,
-    /** Recipients that no alert can use. */
+    /** The recipients whose addresses the alert cannot use. */
     unwritable: all.filter(({ problem }) => problem !== undefined),
     options: {
       ...Object.assign({}, ...shaped.map(({ options }) => options)),
@@ -119,7 +128,7 @@ function mailAcrossNodes(
       ),
       silent: joinArguments(silent),
     } as Record<string, string>,
-    /** Lines of nodes whose name is assumed, which the alert cannot apply there. */
+    /** The lines that the alert cannot apply, because they belong to a node whose name is assumed. */
     lost: [
       ...shaped.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalLines(sender, 'router_id')),
@@ -131,9 +140,9 @@ function mailAcrossNodes(
 }
 
 /**
- * The alert uses plain addresses. pcs 0.11.5 fails at an apostrophe, and Pacemaker's tools change other characters (see
- * isCarried). They keep most others, such as `Ops <ops@example.com>` (pcs 0.11.5, cibadmin of 2.1.5, crmsh 4.4); but the alert passes a recipient
- * to the mail server as one address.
+ * Returns why the alert cannot use a mail address, or undefined if it can. pcs 0.11.5 fails on an apostrophe, and
+ * Pacemaker's tools change some other characters (see isCarried). They preserve a form like `Ops <ops@example.com>`,
+ * but the alert passes each recipient to the mail server as a plain address.
  */
 function problemOf(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
@@ -161,7 +170,7 @@ export const mail: Rule<PlacementContext> = {
     const sends = (configuration: NodeConfiguration) =>
       asking(configuration).length > 0 && recipientsOf(configuration).length > 0;
     const sending = cluster.configurations.filter(sends);
-    // The alert recognises moves by the addresses.
+    // The alert recognises a failover by the start and stop of the VIPs, so it can only report groups that have VIPs.
     const owners = groups
       .filter(({ addresses }) => addresses.length > 0)
       .flatMap(notifyOwners)
@@ -194,7 +203,8 @@ function buildAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // The address that stops last and the one that starts last, and the instance or sync group that changes its state with them.
+    // Each instance or sync group has four words: the VIP resource that stops last, the one that starts last, its type
+    // and its name.
     watch: joinArguments(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',
@@ -228,7 +238,7 @@ function faultWords(owners: readonly NotifyOwner[], constraints: PlacementContex
   );
 }
 
-/** Every line that enables or disables mail. */
+/** Returns every `smtp_alert` line of a node, whether it turns mail on or off. */
 function alertLines(configuration: NodeConfiguration): BoundDirective[] {
   const { instances, syncGroups } = configuration;
   return [
@@ -237,7 +247,7 @@ function alertLines(configuration: NodeConfiguration): BoundDirective[] {
   ];
 }
 
-/** The instances and sync groups that have smtp_alert on, their own or that of global_defs. */
+/** Returns the instances and sync groups that have smtp_alert turned on, by their own line or by global_defs. */
 function asking({ instances, syncGroups }: NodeConfiguration) {
   return [...instances, ...syncGroups].filter(({ smtpAlert }) => smtpAlert.value);
 }
@@ -260,7 +270,10 @@ const noRecipient = {
     'Write only plain addresses in notification_email, or use an address of plain ASCII letters that forwards to the recipients. Then translate again.',
 } as const;
 
-/** `followed`: the instances and sync groups that a group of Pacemaker moves with. */
+/**
+ * Assigns outcomes to the mail settings of a node that sends mail.
+ * @param followed the blocks of the instances and sync groups that the alert reports on
+ */
 function assignSentMailOutcomes(
   configuration: NodeConfiguration,
   { lost }: MailAcrossNodes,
@@ -328,7 +341,7 @@ function settingOutcome(
   };
 }
 
-/** The mail settings of a node whose instances send none. */
+/** Marks the mail settings of a node as not needed, because none of its instances sends mail. */
 function unusedSettings(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks

@@ -105,7 +105,10 @@ function assignScriptOutcomes(
   ]);
 }
 
-/** Lines without effect, since there is neither a script nor a FIFO to notify. */
+/**
+ * Marks `notify_deleted` lines without a command as not needed if their instance has neither a script nor a FIFO to
+ * notify.
+ */
 function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext): RuleOutcome[] {
   const used = new Set(told.flatMap(({ members }) => members.map(({ configured }) => configured.directive)));
   const members = groups.flatMap(notifyOwners).flatMap(({ members }) => members);
@@ -116,7 +119,10 @@ function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext):
   );
 }
 
-/** notify_deleted without a command: the keyword still makes Keepalived report DELETED instead of FAULT. */
+/**
+ * Returns the `notify_deleted` line of an instance if it has no command. Such a line still makes Keepalived report
+ * DELETED instead of FAULT.
+ */
 function bareDeleted({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
@@ -138,7 +144,10 @@ const whens: Record<NotifyScript['event'], string> = {
   master_rx_lower_pri: '',
 };
 
-/** Instances whose addresses are all in other groups: Pacemaker has no group that moves with them. */
+/**
+ * Reports the notify scripts of an instance whose VIPs all belong to other resource groups. The cluster cannot run
+ * these scripts, because the instance has no resource group.
+ */
 function notCarriedOver(group: FailoverGroup): Contribution {
   const instances = configuredIn(group);
   const configured = [...instances, ...group.syncGroups.map((syncGroup) => syncGroup.configured)];
@@ -174,7 +183,7 @@ export const notifyFifo: Rule = {
   apply(context) {
     const { configurations } = context.cluster;
     const fifos = configurations.flatMap(configuredFifos);
-    // Nodes that configure a FIFO alike share an agent.
+    // Nodes that configure a FIFO in the same way share one agent.
     const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildFifo(variant, context)),
@@ -219,7 +228,7 @@ function buildFifo(
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
   const origin = createOrigin(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
-  // A peer whose configuration is not known runs it too.
+  // A node whose configuration file was not given also runs the agent.
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
   const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
   const reason = hasReader
@@ -242,13 +251,13 @@ function describeReaderStep(path: string, lines: readonly BoundDirective[]): Man
   };
 }
 
-/** All lines that configure the FIFOs of a node. */
+/** Returns all lines that configure the FIFOs of a node. */
 function linesOf(configuration: NodeConfiguration) {
   const keywords = ['notify_fifo', 'notify_fifo_script', 'vrrp_notify_fifo', 'vrrp_notify_fifo_script'];
   return findGlobalLines(configuration, ...keywords);
 }
 
-/** Outcomes of lines about changed priorities, and of lines without effect because there is no FIFO. */
+/** Assigns outcomes to the `notify_priority_changes` lines, and to FIFO scripts that have no FIFO. */
 function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
@@ -274,7 +283,10 @@ function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   ];
 }
 
-/** A group whose addresses are all in other groups has no agent that could write its state changes. */
+/**
+ * Warns that the FIFO no longer receives the state changes of an instance whose VIPs all belong to other resource
+ * groups.
+ */
 function reportUnwrittenStates({ source, nodes }: MovingGroup, { cluster }: RuleContext): Contribution {
   const isHeard = cluster.configurations.some(
     (configuration) => nodes.includes(configuration.node) && hasFifo(configuration),

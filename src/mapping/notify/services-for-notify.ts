@@ -6,9 +6,9 @@ import type { AskedService, SettledServices } from '../model/settled-services.ts
 import { createOptionalStartOrder } from '../ordering.ts';
 
 /**
- * Lets the notify agent of a group derive FAULT and the priority from the clones that replace the group's checks.
- *
- * @param notifier the id of the cloned notify agent
+ * Returns the rule words and ordering constraints that let a group's notify agent derive FAULT and the priority from
+ * the cloned services that replace the group's checks.
+ * @param notifier the resource ID of the cloned notify agent
  */
 export function watchServices(
   group: MovingGroup,

@@ -13,10 +13,9 @@ import { dataAgents, sharedTypes, systemdUnit } from '../model/placed-service.ts
 import { buildResources, fsidsTwice } from './service-resources.ts';
 
 /**
- * Circles of names that wait for each other, each with its steps from one name back to it. A name is in one circle at most:
- * the next one is found when the first is fixed.
- *
- * @param waits each name with those that it waits for, and the places that say so
+ * Finds cycles of names that wait for each other, and returns the steps of each cycle. A name appears in at most one
+ * cycle, so an overlapping cycle is found only after the first has been fixed.
+ * @param waits maps each name to the names that it waits for, with their source locations
  */
 export function circlesIn(waits: ReadonlyMap<string, readonly Located<string>[]>): Located<string>[][] {
   const circles: Located<string>[][] = [];
@@ -36,7 +35,7 @@ export function circlesIn(waits: ReadonlyMap<string, readonly Located<string>[]>
   return circles;
 }
 
-/** Addresses of nodes in the companion file that pcs does not use for links. */
+/** Reports the node addresses in kp2pcm.yaml that cannot be used, or will not be used, as Corosync links. */
 export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[]): Diagnostic[] {
   const links = Math.min(...nodes.map(({ addresses }) => addresses.length));
   const short = nodes.find(({ addresses }) => addresses.length <= links)?.name ?? '';
@@ -44,7 +43,7 @@ export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[
   return told.flatMap(({ name, addresses }) =>
     addresses.flatMap(({ value, at }, index) => {
       const parsed = parseIpAddress(value);
-      // Names are compared as written.
+      // IP addresses are compared by value, and host names are compared as written.
       const key = parsed ? addressKey(parsed) : value;
       const other = seen.get(key);
       seen.set(key, name.value);
@@ -71,23 +70,26 @@ export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[
   );
 }
 
-/** Something that only one resource of the cluster can use. */
+/** A unit, server, disk or directory that only one resource in the cluster may use. */
 interface Use {
-  /** What the message says about the first service, after its name. */
+  /** The text that follows the name of the first service in the message, such as "runs the NFS server". */
   readonly words: string;
-  /** Equal for all that use the same thing, if the words are not. */
+  /** Identifies the thing that is used. It defaults to `words`. */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
-  /** Services that move together may share it. */
+  /** True if there is no conflict between services that always run on the same node. */
   readonly onlyApart?: true;
 }
 
-/** Services that use what another one uses already: on one node they conflict, on two nodes they may destroy data. */
+/**
+ * Reports services that use the same unit, server, disk or directory. On one node they conflict, and on two nodes they
+ * may destroy data.
+ */
 function usedTwice(services: readonly Service[], groups: readonly MovingGroup[]): Diagnostic[] {
   const known = new Map<string, Service>();
   return services.flatMap((service) => {
-    // Without the name, which is part of each placeholder of a secret.
+    // The service name is removed for the comparison, because it is part of the placeholder of each secret.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildResources(nameless, [], '').primitives.flatMap(usesOf);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
@@ -126,10 +128,13 @@ function usesOf({ agent, attributes }: Primitive): Use[] {
   ].flat();
 }
 
-/** Apache's configuration in the packages of distributions, as their units use it. */
+/** Matches the default paths of Apache's configuration file in the distributions' packages. */
 const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.conf$/;
 
-/** A server that mistakes another one for itself because of the same pid file; for NFS, a node has only one. */
+/**
+ * Identifies a server that a node can run only once. That is the NFS server, or a web server with a given
+ * configuration, because two copies would share one PID file.
+ */
 function serverOf(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
@@ -150,7 +155,10 @@ function serverOf(program: string, { configfile = '' }: Primitive['attributes'])
   };
 }
 
-/** A disk may be mounted twice on one node, but not on two nodes; a directory can have only one file system. */
+/**
+ * Returns the disk and the directory that a mount uses. A disk may be mounted twice on one node but not on two nodes. A
+ * directory can hold only one mount.
+ */
 function mountUses({
   device = '',
   directory = '',
@@ -174,7 +182,10 @@ function mountUses({
   return isDisk ? [disk, mounted] : [mounted];
 }
 
-/** Databases, volume groups, virtual machines: with the same parameters it is the same one. */
+/**
+ * Identifies the data that a database, volume group or virtual machine uses. The same agent with the same parameters
+ * opens the same data.
+ */
 function dataUse(agent: string, attributes: Primitive['attributes']): Use | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
@@ -185,19 +196,23 @@ function dataUse(agent: string, attributes: Primitive['attributes']): Use | [] {
   };
 }
 
-/** Services of the companion file that the cluster cannot run as written. */
+/** Reports the services in kp2pcm.yaml that the cluster cannot run as they are defined. */
 export function checkServices({ services }: Companion, groups: readonly MovingGroup[]): Diagnostic[] {
   const used = usedTwice(services, groups);
   return [
     ...used,
-    // Two NFS servers are refused anyway, and both number their exports from 1.
+    // Two NFS servers are already an error, and their fsids would always clash because both number their exports from
+    // 1.
     ...(used.length === 0 ? fsidsTwice(services) : []),
     ...waitingInCircles(services),
     ...services.flatMap(refusedAgent),
   ];
 }
 
-/** The scheduler calls such a transition invalid, and starts none of them (Pacemaker 2.1.5). */
+/**
+ * Reports clones whose `after` settings form a cycle. Pacemaker 2.1.5 rejects such a transition and starts none of
+ * them.
+ */
 function waitingInCircles(services: readonly Service[]): Diagnostic[] {
   const waits = new Map(
     services.map(({ name, place }) => [name.value, place.kind === 'clone' ? place.after : []]),
@@ -218,13 +233,16 @@ function waitingInCircles(services: readonly Service[]): Diagnostic[] {
 }
 
 /**
- * Agents that need promotion: their metadata has the action promote (resource-agents 4.12,
- * Pacemaker 2.1.5); drbd and pgsqlms are from other projects, and their documentation says the same.
+ * Matches the agents that must run as a promotable clone. Their metadata has the action `promote` (resource-agents
+ * 4.12, Pacemaker 2.1.5). drbd and pgsqlms come from other projects, whose documentation requires the same.
  */
 const promoted =
   /^ocf:(?:linbit:drbd|pacemaker:Stateful|heartbeat:(?:drbd|galera|mariadb|redis|mpathpersist|sg_persist|rabbitmq-server-ha|conntrackd|Stateful|pgsqlms))$/;
 
-/** Those that also run without replication, and the parameters that enable it. */
+/**
+ * True if this parameter turns on replication for PostgreSQL or MySQL. Those agents need promotion only with
+ * replication.
+ */
 function replicates(agent: string, { name, value }: Parameter): boolean {
   return (
     (agent === 'ocf:heartbeat:pgsql' && name === 'rep_mode' && (value === 'sync' || value === 'async')) ||

@@ -10,7 +10,7 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import { groupDependentsByResourceGroup } from '../model/named-groups.ts';
 import { trackingOf } from '../model/tracking.ts';
 
-/** Names in the companion file that do not exist, and names that are used twice. */
+/** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
 export function checkNames(
   companion: Companion,
   groups: readonly MovingGroup[],
@@ -77,7 +77,8 @@ function neededTwice(neededBy: readonly NeededBy[], groups: readonly MovingGroup
 }
 
 /**
- * Ids must differ in more than case. The resources of a service or device begin with its name: `export-server`, `web-clone`.
+ * Reports each service or fencing device whose name is already used as an ID, ignoring case. Its resources have IDs
+ * that begin with its name, such as `export-server` or `web-clone`, so those are checked too.
  */
 function namesTaken(
   named: readonly { readonly name: Located<string> }[],

@@ -16,20 +16,20 @@ import { colocationsWith, runService } from './service.ts';
 interface ServiceWords {
   readonly id: string;
   readonly unit: string;
-  /** What replaces the weight. */
+  /** The sentence that explains what replaces the weight of the check. */
   readonly weight: string;
   readonly where?: string;
-  /** Set if the monitor does not take the interval of the check. */
+  /** The outcome of the `interval` line, if the monitor does not use the interval of the check. */
   readonly interval?: FateInWords | undefined;
-  /** The effect of its failures. */
+  /** The sentence that explains what happens when the service fails. */
   readonly failing?: string;
-  /** How to leave the service to systemd. */
+  /** The workaround for users who want systemd to keep managing the service. */
   readonly left: string;
-  /** How to allow more failures. */
+  /** The workaround for changing how many failures move the VIPs. */
   readonly patient: string;
 }
 
-/** The outcomes of checks whose service the cluster runs instead, by default on every node. */
+/** Assigns outcomes to the lines of a check that a cluster service replaces. */
 function assignServiceOutcomes(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
@@ -108,7 +108,7 @@ function becomesService(
   { name, unit, idiom, definitions, tracked }: AskedService,
   nodes: string,
 ): Diagnostic {
-  // The name of the unit may be that of a process.
+  // The unit name is only a guess if it was derived from a process name.
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
@@ -120,7 +120,10 @@ function becomesService(
   });
 }
 
-/** The cluster still runs the notify scripts, and kp2pcm may not know what their files do. */
+/**
+ * Asks the user to review the notify script files of a group. The cluster still runs them, and they may stop the
+ * service.
+ */
 function describeScriptFiles(group: MovingGroup, unit: string): string {
   const files = scriptFilesOf(group);
   if (files.length === 0) return '';
@@ -145,7 +148,10 @@ function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diag
   });
 }
 
-/** For a check whose service is a member of the group. */
+/**
+ * Warns that notify scripts no longer learn of a failed check, because a member of the resource group has replaced the
+ * check.
+ */
 function notTold({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
@@ -173,7 +179,7 @@ export const memberCheck: Rule = {
   },
 };
 
-/** How to run the service on every node with the companion file. */
+/** Returns the instruction for turning a service into a clone in kp2pcm.yaml, so that it runs on every node. */
 function asClone({ service: { name, what, found }, unit }: AskedService): string {
   if (found)
     return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
@@ -197,7 +203,7 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
   const { name: instance } = group.source;
   const id = service.name.value;
   const failing = `Pacemaker restarts ${id} when it fails, and moves it to another node if it keeps failing. With Keepalived, the check moved the VIPs at once.`;
-  // By the resource, since an `nfs` has no `meta` in kp2pcm.yaml.
+  // The advice is a pcs command, because an `nfs` service has no `meta` setting in kp2pcm.yaml.
   const patient = `No action is needed unless the first failure should move the VIPs. In that case, run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Pacemaker starts a member of a group only after the members before it.
   const { place, what } = service;
@@ -260,7 +266,10 @@ function asksEverywhere(found: AskedService): Contribution {
   };
 }
 
-/** Instances that may each run only where the service of the next one runs, which starts with that instance. */
+/**
+ * Reports instances that wait for each other: each may run only where the service of the next one runs, but that
+ * service starts only with its own instance.
+ */
 function waitingForEachOther(distant: readonly AskedService[]): Diagnostic[] {
   const waits = distant.flatMap(({ group, home, effects, isGuess }) => {
     const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;

@@ -35,7 +35,7 @@ export const notifiedService: Rule = {
   },
 };
 
-/** The outcome of a script that is replaced by a service of the cluster. */
+/** Returns the outcome of a notify script that a cluster service replaces. */
 function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledService): RuleOutcome[] {
   const { event, from } = script;
   const replacement = `The service ${serviceInWords(service)} replaces this script.`;
@@ -54,7 +54,10 @@ function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledSe
   );
 }
 
-/** The first script of each service that scripts still start, unless another message is about it. */
+/**
+ * Reports each service that a notify script still starts despite --manage-services, unless another message covers that
+ * script.
+ */
 function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
   const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
   const starting = groups.flatMap((group) =>
@@ -100,7 +103,7 @@ export const coveredScript: Rule = {
     } = context;
     const replaced = called.filter(({ isLeft }) => isLeft);
     const against = called.filter(({ isAgainst }) => isAgainst);
-    // Nodes that share a file share the line.
+    // Nodes that use the same file have the same line, which is reported only once.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
     const starts = {
       outcomes: replaced.flatMap(scriptOutcome),
@@ -146,7 +149,7 @@ export const serviceInScript: Rule = {
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
     return groups.map((group): Contribution => {
-      // Scripts that only start or stop a service are handled by other rules.
+      // Other rules handle the scripts that only start or stop a service.
       const scripts = scriptsOf(group).flatMap(({ script, call }) =>
         call || replaced.has(script) ? [] : [script],
       );
@@ -199,7 +202,7 @@ function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Nam
   });
 }
 
-/** The names of a service, and its devices and directories. */
+/** Returns the words by which a script could refer to a service: its units, devices, directories and mount units. */
 function wordsOf(service: PlacedService): string[] {
   const paths = buildResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
@@ -207,7 +210,7 @@ function wordsOf(service: PlacedService): string[] {
   return [...service.units.map(plainWord), ...paths, ...paths.map(mountUnit)];
 }
 
-/** As systemd-escape --path writes it. */
+/** Returns the name of the systemd mount unit for a path, escaped as `systemd-escape --path` does. */
 function mountUnit(path: string): string {
   const escaped = path
     .slice(1)
@@ -227,14 +230,15 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
-        // The cluster does not run a replaced script. A failure of its service counts as a failed check.
+        // The cluster does not run a replaced check. If that check stopped Keepalived, a failure of its service now
+        // counts as a failed check.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = whatItMeans(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
-    // The nodes usually have the same script.
+    // The nodes usually have the same script, so equal findings are merged into one message.
     const alike = groupedBy(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
     return [...alike.values()].map(tell);
   },
@@ -242,7 +246,7 @@ export const keepalivedInScript: Rule = {
 
 interface Meaning {
   readonly finding: Finding;
-  /** After the name of the script. */
+  /** The rest of the warning's first line, which follows the name of the script. */
   readonly does: string;
   readonly effect: string;
   readonly help: string;
@@ -263,7 +267,8 @@ function tell(
     ]),
     help,
   });
-  // Plans name places in configurations only.
+  // The files are named in the text of the step, because the source locations in a plan may only refer to configuration
+  // files.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
@@ -274,7 +279,10 @@ function tell(
   return { diagnostics: [diagnostic], manualSteps: [step] };
 }
 
-/** What replaces the stop, and what then differs from it: a stopped Keepalived stays away. */
+/**
+ * Returns the advice for replacing a command that stops Keepalived. With preemption it also warns about failback, which
+ * a stopped Keepalived never caused.
+ */
 function instead(change: string, { configurations }: FailoverCluster): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
@@ -311,7 +319,7 @@ function whatItMeans(
   const { check, server, call } = script;
   if (call?.verb === 'start') return starting;
   if (call?.verb === 'ask') return asking;
-  // A stop gives up all that the node has.
+  // Stopping Keepalived gives up the VIPs of all instances on the node.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
@@ -335,7 +343,10 @@ function whatItMeans(
   };
 }
 
-/** A check that fails as well moves the addresses in Pacemaker too, if its weight lets it. */
+/**
+ * Describes the effect of a check that stops Keepalived. If the check also fails, it still moves the VIPs in Pacemaker,
+ * provided that its weight is large enough.
+ */
 function checkMeans(
   { check, call }: ActingScript,
   { instances, syncGroups }: NodeConfiguration,
@@ -351,7 +362,7 @@ function checkMeans(
       ...lost,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // A node that is stopped stays away, and so do the addresses where no node takes them back.
+  // Without preemption the VIPs never fail back, so the failed check has the same effect as the stopped Keepalived had.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...lost,
@@ -360,7 +371,10 @@ function checkMeans(
   };
 }
 
-/** The line for a vrrp_script, where it is known. */
+/**
+ * Suggests a vrrp_script command that replaces the TCP_CHECK of a real server. For other checks it returns general
+ * advice.
+ */
 function checkLike({ checkers }: NonNullable<ActingScript['server']>): string {
   const [check] = checkers;
   if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
@@ -368,7 +382,10 @@ function checkLike({ checkers }: NonNullable<ActingScript['server']>): string {
   return `: script "/usr/bin/bash -c ': </dev/tcp/${address.text}/${port}'"`;
 }
 
-/** Each node balances to itself alone: then a notify_down is there to hand over. */
+/**
+ * True if this real server is the only one of its virtual server, and no other node uses it. Each node then balances
+ * only to itself, and the purpose of a notify_down script is probably a failover.
+ */
 function isOwnServer(
   { server }: ActingScript,
   configuration: NodeConfiguration,

@@ -16,7 +16,7 @@ import {
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
 
-/** A check on a node whose notify scripts stop its service. */
+/** A check that tests a service which the notify scripts of the same node stop. */
 interface StandbyCheck {
   readonly node: string;
   readonly object: TrackedObject;
@@ -24,9 +24,8 @@ interface StandbyCheck {
 }
 
 /**
- * Checks that fail on every node without the addresses, since notify scripts stop their service there.
- *
- * @param inPacemaker an election with the differences that the translation reports
+ * Reports the checks that fail on every standby node because notify scripts stop the tested service there.
+ * @param inPacemaker converts an election to the one that the migrated cluster will hold
  */
 export function checksOfStandbys(
   elections: readonly ElectionGroup[],
@@ -53,7 +52,7 @@ function stoppedOn(contender: Contender): StandbyCheck[] {
   );
 }
 
-/** What happens today. */
+/** The problem that such a check causes under Keepalived, worded for a warning. */
 interface Effect {
   readonly summary: string;
   readonly detail: string;
@@ -87,10 +86,13 @@ function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...Sta
   };
 }
 
-/** With a weight the others lose as much as the node on which the check fails. Undefined where the stop makes no difference. */
+/**
+ * Describes a weighted check that can never cause a failover, because it lowers the priority of the standby nodes as
+ * much as that of the failed node. Returns undefined if stopping the service on the standby nodes makes no difference.
+ */
 function movesNothing(given: ElectionGroup, { object, stopped }: StandbyCheck): Effect | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // As if the guess were right: the message says that it is one.
+  // The simulation assumes that a guessed dependency is real. The warning states that it is a guess.
   const group = withTracked(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

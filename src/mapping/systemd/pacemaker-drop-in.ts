@@ -15,7 +15,7 @@ export const processScripts: Rule = {
     );
     const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
     return {
-      // Once if every node of the cluster has the same.
+      // If every node of the cluster gets the same file, the plan lists that file only once.
       files: isShared ? configurations.slice(0, 1).flatMap(dropIn) : own,
       outcomes: cluster.configurations.flatMap((node) => [
         ...assignProcessScriptOutcomes(node),
@@ -27,12 +27,12 @@ export const processScripts: Rule = {
 
 const dropInPath = '/etc/systemd/system/pacemaker.service.d/kp2pcm.conf';
 
-/** The start timeout of pacemaker.service, which includes the commands before the start. */
+/** The default start timeout of pacemaker.service, which also covers the ExecStartPre commands. */
 const unitTimeoutSeconds = 60;
 
 /**
- * Nodes may have different files, since startup scripts often differ. With a delay, Pacemaker itself starts
- * later: the node is a member already, so the quorum does not wait for it, but no resource starts there.
+ * Returns the systemd drop-in for pacemaker.service on one node, or nothing if the node needs none. A startup delay
+ * postpones only Pacemaker: the node already counts towards the quorum, but no resource starts on it.
  */
 function dropIn({ globals }: NodeConfiguration): PlanFile[] {
   const { startupScript, shutdownScript } = globals;
@@ -71,7 +71,10 @@ function assignDelayOutcomes({ globals }: NodeConfiguration): RuleOutcome[] {
   );
 }
 
-/** The leading `-` of the setting ignores failures of the script: Keepalived only logs them. */
+/**
+ * Formats the command that runs a startup or shutdown script with its user and timeout. The caller prefixes `-`, so
+ * that systemd ignores a failure as Keepalived did.
+ */
 function commandLine(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
   const { argv, user, timeoutSeconds } = script;
   const account = user && [

@@ -38,10 +38,16 @@ const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 const scoreUnlessOwn = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
 
-/** How often the monitor reads a tracked file or counts processes. The kernel notified Keepalived of each change. */
+/**
+ * How often the agent reads a tracked file or counts processes. Keepalived did not poll, because the kernel notified it
+ * of each change.
+ */
 const pollInterval = '1s';
 
-/** Pacemaker counts whole milliseconds, and takes an interval of 0 for a probe. */
+/**
+ * Formats a monitor interval. Fractions of a millisecond are rounded up, because Pacemaker treats an interval of 0 as a
+ * probe.
+ */
 function formatInterval(intervalMs: number): string {
   return intervalMs % 1000 === 0 ? `${intervalMs / 1000}s` : `${Math.ceil(intervalMs)}ms`;
 }
@@ -172,10 +178,10 @@ const processes: CheckKind<TrackedProcess> = {
 };
 
 /**
- * An agent that keeps an attribute at 1 while a host answers, and at 0 otherwise. Three packets within half a second, of which
- * one answer is enough, each second. A failed host is noticed within two to four seconds: that is the sum of these settings
- * (up to 1 s until the next monitor, 1.5 s for the answers, 1 s of dampening), not a measurement. fping, which the agent
- * would use if installed, has other options.
+ * Returns a ping agent that sets an attribute to 1 while a host answers, and to 0 otherwise. Every second it sends
+ * three packets within half a second, and one answer is enough.
+ * The detection time of two to four seconds is calculated, not measured: up to 1 s until the next monitor, 1.5 s for
+ * the answers, and 1 s of dampening. fping is turned off because it takes different options.
  */
 function pinging(host: string, source: string | undefined, attribute: string, what: string): WatchingAgent {
   return {
@@ -238,12 +244,14 @@ const sessions: CheckKind<BfdInstance> = {
   },
 };
 
-/** A session is down after this time without a packet, if both sides have the same settings. */
+/**
+ * Returns the time without packets after which a BFD session is down, assuming that both sides have the same settings.
+ */
 function detectionMs({ minRxMs, multiplier }: BfdSession): number {
   return minRxMs * multiplier;
 }
 
-/** The scripts that only ping a host. */
+/** The kind of check for track scripts that only ping a host. */
 const pings: CheckKind<VrrpScript | TrackedProcess> = {
   rule: 'ping-script',
   sentence:
@@ -280,7 +288,10 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   },
 };
 
-/** Names the checks that the groups need, in order of first use. */
+/**
+ * Collects the checks that the resource groups need, and gives them resource IDs and attribute names in the order of
+ * their first use.
+ */
 export function buildChecks(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
@@ -309,13 +320,14 @@ function checksOfKind<One extends Definition>(
 ): ObjectCheck<One>[] {
   const prefix = attributePrefixes[kind.kind];
   const names = [...new Set(effects.map(({ name }) => name))];
-  // By name, since there may be thousands.
+  // The definitions are indexed by name, because there may be thousands of them.
   const defined = configurations.map((configuration) => ({
     node: configuration.node,
     byName: new Map(kind.definedIn(configuration, names).map((definition) => [definition.name, definition])),
   }));
   const undescribed = nodes.flatMap(({ name, file }) => (file === undefined ? [name] : []));
-  // By node, so that names do not depend on the order in which the nodes are given.
+  // The effects are sorted by node, so that the IDs do not depend on the order of the configuration files on the
+  // command line.
   const inOrder = kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
   return [...groupedBy(inOrder, checkKeyOf)].map(([key, own]) => {
     const [{ name, weight, reverse }] = own;
@@ -333,7 +345,7 @@ function checksOfKind<One extends Definition>(
         ...variant,
         id: ids.take(index === 0 ? id : `${id}-${variant.nodes[0]}`),
         attribute: index > 0 && kind.hasOwnAttributes ? ids.attribute(prefix, name) : attribute,
-        // Peers without a file run the first.
+        // Nodes whose configuration file was not given run the first variant.
         nodes: index === 0 ? [...variant.nodes, ...undescribed] : variant.nodes,
       };
     });
@@ -341,7 +353,10 @@ function checksOfKind<One extends Definition>(
   });
 }
 
-/** Nodes whose agents would be the same share one. By node, for the same reason. */
+/**
+ * Groups the nodes whose definitions result in the same agent. The groups are sorted by node name, so that the IDs do
+ * not depend on the order of the configuration files.
+ */
 function variantsOf<One extends Definition>(
   { agent }: CheckKind<One>,
   found: readonly { readonly node: string; readonly definition: One }[],
@@ -359,7 +374,7 @@ function variantsOf<One extends Definition>(
     .sort(({ nodes: [one = ''] }, { nodes: [other = ''] }) => compareText(one, other));
 }
 
-/** Tracked objects become agents, node attributes and location rules. */
+/** The rules that turn tracked objects into agents, node attributes and location rules. */
 export const trackRules: readonly Rule[] = [
   checkRule(scripts, ({ groups }) => ({
     outcomes: groups
@@ -379,7 +394,10 @@ export const trackRules: readonly Rule[] = [
   checkRule(pings),
 ];
 
-/** A session that Keepalived never opens is always down: with weight 0 the group never runs on its node. */
+/**
+ * Handles a BFD session that Keepalived never opens and that is therefore always down. With weight 0, it bans the group
+ * from the node.
+ */
 function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
   const { name, node, from } = effect;
@@ -413,8 +431,9 @@ function noticedLater({ name, session, directive }: Partial<BfdInstance> = {}): 
 const name = 'first-report';
 
 /**
- * With weight 0 Keepalived waits for the first success, and with any other weight for three advert intervals, in which most
- * checks have reported. Pacemaker would move the group before the agents have started.
+ * This rule keeps a starting node from taking a resource group before its checks have reported. Keepalived waits for
+ * the first success of a check with weight 0. For other checks it waits three advert intervals, which is enough for
+ * most of them. Without this rule, Pacemaker would move the group before the agents have started.
  */
 export const firstReport: Rule<PlacementContext> = {
   name,

@@ -30,10 +30,13 @@ import {
 } from '../model/tracking.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 
-/** The outcome of a block that defines a tracked object, and of its lines by their keywords; a reason alone means equivalent. */
+/**
+ * The outcomes of a block that defines a tracked object. `lines` has the outcomes of its lines by keyword, where a
+ * plain string is the reason for the outcome "equivalent".
+ */
 type DefinitionOutcome = FateInWords & {
   readonly lines: Readonly<Record<string, string | FateInWords>>;
-  /** The outcome of all other lines; if absent, they have their default outcome. */
+  /** The outcome of the lines that `lines` does not list. If it is absent, those lines get their default outcome. */
   readonly rest?: FateInWords;
 };
 
@@ -53,7 +56,10 @@ export function assignDefinitionOutcomes(
   ];
 }
 
-/** One outcome for each line of an entry. A weight on some members only has another effect, since it applies to the whole group. */
+/**
+ * Assigns an outcome to each line of a tracking entry. An entry that only some members of a sync group have is
+ * approximate, because its weight applies to the whole group in Pacemaker.
+ */
 export function assignEntryLineOutcomes(
   { from }: TrackEffect,
   { source }: MovingGroup,
@@ -68,7 +74,7 @@ export function assignEntryLineOutcomes(
   );
 }
 
-/** The outcomes of a group's entries of one kind, and of their blocks. */
+/** Assigns outcomes to a group's tracking entries of one kind, and to the `track_…` blocks that contain them. */
 function assignEntryOutcomes(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
@@ -93,8 +99,8 @@ function assignEntryOutcomes(
 }
 
 /**
- * The outcomes of all blocks that define one kind, node by node. A block that no group tracks has no effect; one that a
- * check of a real server names is not handled here.
+ * Assigns outcomes to all blocks that define tracked objects of one kind, on every node. A block that no group tracks
+ * is not needed. A block that the health check of a real server uses is left to the rule for virtual servers.
  */
 function assignOutcomesToDefinitions(
   kind: CheckKind,
@@ -123,7 +129,7 @@ function assignOutcomesToDefinitions(
   });
 }
 
-/** Files and BFD sessions that checks of real servers name. */
+/** Returns the keys of the tracked files and BFD sessions that the health checks of real servers use. */
 function checkedObjects({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
@@ -136,7 +142,10 @@ function checkedObjects({ virtualServers }: NodeConfiguration): ReadonlySet<stri
   );
 }
 
-/** Reports checks that two nodes define differently; a file that is tracked with several weights is reported once. */
+/**
+ * Reports the checks that two nodes define differently. A file that is tracked with several weights is reported only
+ * once.
+ */
 function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definition>[]): Diagnostic[] {
   if (keyword === undefined) return [];
   return [...groupedBy(checks, ({ name }) => name)].flatMap(([name, [{ variants }]]) => {
@@ -165,52 +174,76 @@ function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind
   return `score ${score > 0 ? '+' : ''}${score} ${state}`;
 }
 
-/** Objects that an agent monitors on nodes, with the result in a node attribute, and whose weight becomes location rules. */
+/**
+ * Describes how one kind of tracked object is translated. An agent monitors the object and stores the result in a node
+ * attribute, and the object's weight becomes location rules.
+ */
 export interface CheckKind<One extends Definition = Definition> {
-  /** Name of the mapping rule. */
+  /** The name of the mapping rule for this kind. */
   readonly rule: string;
   readonly sentence: string;
   readonly kind: TrackedKind;
-  /** Replaces the usual prefix of its node attributes. */
+  /** If set, the node attributes of this kind get this prefix instead of the default one. */
   readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
-  /** @param tracked names of all that are tracked */
+  /**
+   * Returns the objects of this kind that a node defines.
+   * @param tracked the names of all tracked objects of this kind
+   */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
-  /** Its name in messages: `script`; an interface has none, since no block defines it. */
+  /** The word for this kind in messages, such as `script`. Interfaces have none, because no block defines them. */
   readonly noun?: string;
-  /** Its block, for messages about nodes with different definitions. */
+  /** The keyword of the defining block, which is used in the message about nodes with different definitions. */
   readonly keyword?: string;
-  /** A part of another kind, whose rule handles the rest. */
+  /**
+   * True if this kind covers only some objects of another kind, whose rule handles the remaining objects and the
+   * blocks.
+   */
   readonly isPart?: true;
-  /** Nodes that define it without tracking it do not monitor it. */
+  /** True if the agent runs only on nodes that track the object, and not on nodes that merely define it. */
   readonly runsWhereTracked?: true;
-  /** pcs refuses two ocf:pacemaker:ping with one attribute. */
+  /**
+   * True if each variant needs its own attribute. pcs refuses two ocf:pacemaker:ping resources that set the same
+   * attribute.
+   */
   readonly hasOwnAttributes?: true;
-  /** Undefined if nothing can monitor it. Nodes with the same agent share it. */
+  /**
+   * Returns the agent that monitors the object, or undefined if no agent can. Nodes with equal agents share one
+   * resource.
+   */
   agent(definition: One, attribute: string): WatchingAgent | undefined;
-  /** How exactly location rules match its weights; equivalent if absent. */
+  /** How closely the location rules match Keepalived's weights. The default is "equivalent". */
   readonly fidelity?: 'exact' | 'equivalent';
-  /** The attribute's values for its states, and the states in words; absent if the value is the score itself. */
+  /**
+   * For each state of the object, the attribute comparison that detects it and its wording in messages. It is absent if
+   * the value of the attribute is itself the score.
+   */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
-  /** The outcomes of its definition. */
+  /** Returns the outcomes of the block that defines a monitored object. */
   outcome?(watched: Variant<One>): DefinitionOutcome;
-  /** The same if it is tracked, but nothing can monitor it. */
+  /** The outcomes of the defining block if the object is tracked but no agent can monitor it. */
   readonly unwatched?: DefinitionOutcome;
-  /** The reason for an entry that tracks it, if it is more than the rule. */
+  /** Returns the reason for the outcome of a tracking entry. By default, the reason describes the location rule. */
   entryReason?(effect: TrackEffect, group: string): string;
 }
 
 export type WatchingAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
-  /** What it does, for the plan. */
+  /** A description of what the agent does, which the plan shows as the reason for the resource. */
   readonly does: string;
-  /** Equivalent if absent. */
+  /** How closely the agent matches Keepalived's check. The default is "equivalent". */
   readonly fidelity?: Origin['fidelity'];
 };
 
-/** A comparison that is false for an attribute that is not set yet: until then the rule first-report applies. */
+/**
+ * A comparison that detects one state of a tracked object. It is false while the attribute is not set yet, and the rule
+ * `first-report` covers that time.
+ */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
-/** @param besides what else the rule handles */
+/**
+ * Creates the mapping rule for one kind of tracked object.
+ * @param besides returns further contributions of the same rule
+ */
 export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
   return {
     name: kind.rule,
@@ -234,7 +267,10 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
   };
 }
 
-/** The agent of nodes with one definition. Others, and those that do not need it, do not run it. */
+/**
+ * Builds the cloned agent for one variant of a check. The clone is banned from nodes that define the check differently
+ * or do not need it.
+ */
 function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, cluster: FailoverCluster) {
   const { name } = variant.definition;
   const made = agent(variant.definition, variant.attribute);
@@ -252,7 +288,10 @@ function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, c
   );
 }
 
-/** Checks by their keys, each with its place among all of them. There may be thousands. */
+/**
+ * Maps the key of each check to the check and its position in the list of all checks. A map is used because there may
+ * be thousands.
+ */
 type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
 
 function weightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks): Constraint[] {
@@ -264,7 +303,8 @@ function weightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks):
       const known = checks.get(checkKeyOf(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
     });
-  // In the order of all checks; those that only some nodes run, in the order of the group's entries.
+  // The rules follow the order of the checks. Checks that run only on some nodes keep the order of the group's tracking
+  // entries.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.place - other.place);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants

@@ -7,7 +7,10 @@ import { chooseProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
 import { type CheckKind, checkRule } from './check-rule.ts';
 
-/** Each run of ethmonitor costs about 0.1 s of processor time. With this interval a VIP moves within 5 s of a link failure. */
+/**
+ * Each run of ethmonitor costs about 0.1 s of CPU time. With this interval, a VIP still moves within 5 s of a link
+ * failure.
+ */
 const linkIntervalS = 3;
 
 const common: Omit<CheckKind<Definition>, 'agent'> = {
@@ -22,7 +25,10 @@ const common: Omit<CheckKind<Definition>, 'agent'> = {
     `A clone monitors ${name}, and a location rule of ${group} uses the result${isOwn && weight > 0 ? '. The weight is part of the node’s score' : ''}.`,
 };
 
-/** The two agents give 0 and 1 opposite meanings. They need different attributes, or a conversion would stop the VIPs. */
+/**
+ * The link check of each profile. The two agents give 0 and 1 opposite meanings, so they must use different attributes.
+ * Otherwise converting a cluster to the other profile would stop the VIPs.
+ */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
     ...common,
@@ -41,7 +47,8 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
-      // The watcher calls the agent at each change. The monitor replaces a watcher that hangs.
+      // The monitor can be slow because the watcher calls the agent at each link change. The monitor only has to
+      // replace a watcher that hangs.
       operations: '30s',
       meta: retriedAfterFailure,
       does: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
@@ -60,7 +67,7 @@ const untrackedOwnInterfaces: Rule['apply'] = ({ groups }) => ({
 
 const watcherFile: PlanFile = {
   path: watcherPath,
-  // Pacemaker lists only executable files as agents.
+  // The watcher is not executable, because Pacemaker would list an executable file in this directory as an agent.
   mode: '0644',
   content: agentText['watcher.py'],
   why: 'program of kp2pcm-watcher.service, which reports link changes and deleted VIPs to the agents',
