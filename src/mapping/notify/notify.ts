@@ -39,7 +39,7 @@ const name = 'notify';
 export const notify: Rule<PlacementContext> = {
   name,
   sentence:
-    'a notify script is run by a cloned agent that keeps the state of each node; a member of the group notifies it of moves',
+    'a notify script is run by a cloned agent that tracks the state of each node; a member of the resource group notifies that agent when the group moves',
   apply(context) {
     const owners = findOwnersToNotify(context.cluster, context.groups, context.services.replaced);
     const moving = new Set(context.groups.map(({ source }) => source));
@@ -98,7 +98,7 @@ function assignScriptOutcomes(
       const { event, from } = script;
       const isCloud = findCloudCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
-      const reason = `${id} runs it ${whens[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
+      const reason = `${id} runs this script ${whens[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
       return assignOutcome([from], kind, reason, isCloud ? cloudWayOut : failedAddresses);
     }),
     ...assignOutcome([bareDeleted(configured)], 'equivalent', `${id} reports DELETED ${whens.deleted}.`),
@@ -115,7 +115,7 @@ function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext):
   return assignOutcome(
     members.flatMap(({ configured }) => (used.has(configured.directive) ? [] : bareDeleted(configured))),
     'not-needed',
-    'It made Keepalived report DELETED instead of FAULT when a reload had removed the instance. No script and no FIFO is notified.',
+    'This line made Keepalived report DELETED instead of FAULT when a reload had removed the instance. There is no script or FIFO to notify.',
   );
 }
 
@@ -128,19 +128,20 @@ function bareDeleted({ instance }: NotifyMember): BoundDirective | undefined {
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
 }
 
-const cloudWayOut = 'A manual step says what to do about it.';
+const cloudWayOut = 'A manual step describes what to do.';
 const failedAddresses =
-  'Nothing needs doing unless you need a notification when only an address fails. Then create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
+  'No action is needed unless you want a notification when only a VIP fails. In that case, create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 
 const whens: Record<NotifyScript['event'], string> = {
-  master: 'where the group has started, after its addresses',
-  backup: 'where the group has stopped, after its addresses, and where the cluster starts',
+  master: 'on the node where the resource group has started, after the VIPs are up',
+  backup:
+    'on the node where the resource group has stopped, after the VIPs are removed, and on a node where the cluster starts',
   fault:
-    'where a location rule forbids the node: at once if the group was active there, otherwise within five seconds. If only an address fails, the node becomes BACKUP, and then this or another node MASTER',
-  stop: 'where the node leaves the cluster or goes into standby, after the addresses have stopped',
-  any: 'at each of these changes, with type, name, state and priority as further arguments',
+    'when a location rule bans the node: at once if the resource group was active there, otherwise within five seconds. If only a VIP fails, the node becomes BACKUP, and then this or another node becomes MASTER',
+  stop: 'when the node leaves the cluster or goes into standby, after the VIPs are removed',
+  any: 'at every state change, with the type, name, state and priority as additional arguments',
   deleted:
-    'when it stops because it has been deleted or disabled, after the group has been deleted (`pcs resource delete`, the group first). On the active node, BACKUP is reported before',
+    'when you delete the resource group and then delete or disable the notify clone (`pcs resource delete`). The active node reports BACKUP first',
   master_rx_lower_pri: '',
 };
 
@@ -156,20 +157,20 @@ function notCarriedOver(group: FailoverGroup): Contribution {
   );
   const [first] = lines;
   if (!first) return {};
-  const detail = `The addresses of ${group.name} are in other groups, so no group in Pacemaker moves with it.`;
+  const detail = `The VIPs of ${group.name} are in other resource groups, so ${group.name} has no resource group of its own.`;
   return {
     outcomes: assignOutcome(
       [...lines, ...instances.map(({ notifiesDeleted }) => notifiesDeleted.from)],
       'manual',
       `Nothing runs this command after the migration. ${detail}`,
-      'Make what must happen on one node at a time (a service, a mount, a route) a resource: systemd:NAME, or an agent. Make what only informs people an alert agent, which runs on every node as hacluster: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+      'If the command does something that must happen on one node at a time (a service, a mount, a route), make that a resource with systemd:NAME or an OCF agent. If it only informs people, make it an alert agent, which runs on every node as hacluster: `pcs alert create path=/usr/local/sbin/state-alert id=state`.',
     ),
     diagnostics: [
       report(pacemakerFindings.notifyByHand, {
         summary: `the notify scripts of ${group.name} are not carried over`,
         detail,
         at: first.directive.span,
-        help: 'see what the scripts do before the migration; the report lists what to do for each',
+        help: 'review the scripts before the migration. MIGRATION.md lists what to do for each script',
       }),
     ],
   };
@@ -232,10 +233,10 @@ function buildFifo(
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
   const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
   const reason = hasReader
-    ? `The agent ${id} creates the FIFO, keeps it open and starts the script; the agents of the instances write the lines.`
-    : `The agent ${id} creates the FIFO and keeps it open; the agents of the instances write the lines. The configuration names no reader, so the cluster starts none.`;
+    ? `The agent ${id} creates the FIFO, keeps it open and starts the script. The notify agents of the instances write to the FIFO.`
+    : `The agent ${id} creates the FIFO and keeps it open. The notify agents of the instances write to it. The configuration names no reader, so the cluster starts none.`;
   return {
-    ...cloneOnNodes(agent, having, cluster, (node) => `${node} does not configure ${path} like this`),
+    ...cloneOnNodes(agent, having, cluster, (node) => `${node} does not configure ${path} in this way`),
     outcomes: assignOutcome(lines, 'equivalent', reason),
     manualSteps: hasReader ? [] : [describeReaderStep(path, lines)],
   };
@@ -273,12 +274,12 @@ function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
       ? assignOutcome(
           changes,
           'equivalent',
-          'The agent of the instance writes such a line within five seconds of the change.',
+          'The notify agent of the instance writes a line to the FIFO within five seconds of a priority change.',
         )
       : assignOutcome(
           changes,
           'not-needed',
-          'There is no FIFO to which changed priorities would be written.',
+          'There is no FIFO to write priority changes to.',
         )),
   ];
 }
@@ -296,9 +297,9 @@ function reportUnwrittenStates({ source, nodes }: MovingGroup, { cluster }: Rule
     diagnostics: [
       report(pacemakerFindings.notifyByHand, {
         summary: `the state changes of ${source.name} are no longer written to the FIFO`,
-        detail: `The addresses of ${source.name} are in other groups, so no group in Pacemaker moves with it.`,
+        detail: `The VIPs of ${source.name} are in other resource groups, so ${source.name} has no resource group of its own.`,
         at: configuredIn(source)[0]?.directive.directive.span,
-        help: 'let the reader of the FIFO act on the instances that keep these addresses',
+        help: 'let the reader of the FIFO react to the instances that keep these VIPs',
       }),
     ],
   };
