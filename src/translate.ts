@@ -13,7 +13,7 @@ import { causes } from './keepalived/words/one-mistake-one-message.ts';
 import { buildPlan } from './mapping/build-plan.ts';
 import { pacemakerFindings } from './mapping/findings.ts';
 import { findIneffectiveNopreemptLines } from './mapping/model/scores.ts';
-import { checksOfStandbys } from './mapping/services/standby-checks.ts';
+import { reportChecksThatFailOnStandby } from './mapping/services/standby-checks.ts';
 import { listExistingProblems, mergeDuplicateProblems } from './plan/failover-faults.ts';
 import { lineOf } from './plan/plan.ts';
 import { readNodes, sortAndDeduplicate } from './read-nodes.ts';
@@ -52,7 +52,7 @@ export function translate(input: TranslateInput): Translation {
       ),
       ...ofTheCluster,
       ...reportChecksWithoutFailover(cluster.value, elections, toPacemakerElection),
-      ...checksOfStandbys(elections, toPacemakerElection),
+      ...reportChecksThatFailOnStandby(elections, toPacemakerElection),
     ];
     const diagnosed = [...several, ...mergeDuplicateProblems(sortAndDeduplicate(all))];
     // Warnings that the user has accepted in kp2pcm.yaml are not listed as existing problems.

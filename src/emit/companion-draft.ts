@@ -14,11 +14,11 @@ import type { BoundDirective } from '../keepalived/words/bound-directive.ts';
 import { type FoundStorage, findStorage } from '../mapping/model/found-storage.ts';
 import { buildMovingGroups, type MovingGroup } from '../mapping/model/moving-group.ts';
 import {
-  hasOneWeight,
-  keyOf,
-  scriptFilesOf,
-  scriptsOf,
-  togetherOf,
+  hasSameWeightOnAllNodes,
+  listNotifyScriptFiles,
+  listNotifyScripts,
+  sumWeightsToScore,
+  trackedObjectKey,
 } from '../mapping/model/settled-services.ts';
 import { type TrackEffect, trackingOf } from '../mapping/model/tracking.ts';
 import { ElementIds } from '../plan/element-ids.ts';
@@ -59,7 +59,7 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
   const { effects } = trackingOf(group.source);
   const tracked = groupedBy(
     (['script', 'process'] as const).flatMap((kind) => effects.filter((effect) => effect.kind === kind)),
-    keyOf,
+    trackedObjectKey,
   );
   return [...tracked.values()].flatMap((own): Mention[] => {
     const [{ kind, name }] = own;
@@ -73,7 +73,7 @@ function findCheckedServices(group: MovingGroup, { configurations }: FailoverClu
       });
     // A check with `reverse` favours nodes where the service is down, so no service is suggested for it.
     if (!asked || own.some(({ reverse }) => reverse)) return [];
-    const isCounted = asked.isWhole && hasOneWeight({ group, effects: own });
+    const isCounted = asked.isWhole && hasSameWeightOnAllNodes({ group, effects: own });
     return [{ ...asked, group, role: isCounted ? 'counted' : 'asked besides', effects: own }];
   });
 }
@@ -94,7 +94,7 @@ function parseStartCommand(argv: readonly string[]): ServiceCall | undefined {
 }
 
 function findStartedServices(group: MovingGroup): Mention[] {
-  return scriptsOf(group).flatMap(({ script: { event, argv, from }, call }): Mention[] => {
+  return listNotifyScripts(group).flatMap(({ script: { event, argv, from }, call }): Mention[] => {
     const text = argv.join(' ');
     const starts = call?.verb === 'start' ? call : findInShellText(text, parseStartCommand);
     if (event !== 'master' || !starts) return [];
@@ -278,10 +278,12 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
   const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
   // If no known command starts the service, a notify script file of a group that checks the service might start it.
-  const hiding = mentions.find(({ group }) => starting.size === 0 && scriptFilesOf(group).length > 0)?.group;
+  const hiding = mentions.find(
+    ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
+  )?.group;
   const needed = [...groupedBy(filterByRole('counted'), ({ group }) => group)].map(
     ([{ source }, own]) =>
-      `      ${quoteYaml(source.name)}: ${togetherOf(own.flatMap(({ effects }) => effects))}`,
+      `      ${quoteYaml(source.name)}: ${sumWeightsToScore(own.flatMap(({ effects }) => effects))}`,
   );
   const commands = [...groupedBy(mentions, ({ text }) => text).values()];
   // The unit name is converted into a valid Pacemaker resource ID.
@@ -297,7 +299,7 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
         needed.length > 0 &&
         'A check requires this service on every node, but the service would run only on the node that holds the VIPs. Remove the check.',
       hiding &&
-        `${scriptFilesOf(hiding).join(' and ')} might start and stop this service when the VIPs of ${hiding.source.name} move. If so, remove those commands from the script, and replace "clone" and "needed-by" below with follows: ${quoteYaml(hiding.source.name)}.`,
+        `${listNotifyScriptFiles(hiding).join(' and ')} might start and stop this service when the VIPs of ${hiding.source.name} move. If so, remove those commands from the script, and replace "clone" and "needed-by" below with follows: ${quoteYaml(hiding.source.name)}.`,
     ),
     ...formatSuggestion([
       `  ${reserveUniqueName(name.slice(0, 50), taken)}:`,

@@ -3,7 +3,7 @@ import { checkerSecretFile } from '../keepalived/lvs/checker-file.ts';
 import { unitsOfAgent } from '../keepalived/services/service-idioms.ts';
 import { checkerFilePath, checkerUnit } from '../mapping/checker-unit.ts';
 import { ldirectordFilePath } from '../mapping/lvs/ldirectord.ts';
-import { followingServices } from '../mapping/model/settled-services.ts';
+import { findServicesOfNotifyScripts } from '../mapping/model/settled-services.ts';
 import { isCustomScriptRunAsRoot } from '../mapping/needed-scripts.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { contentsOf } from '../plan/contents.ts';
@@ -133,7 +133,7 @@ function reportServiceOffers(plan: Plan) {
       ? rule.resource
       : [],
   );
-  return followingServices(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
+  return findServicesOfNotifyScripts(owners, run).flatMap(({ unit, group, scripts: [first] }) =>
     first && !waiting.includes(group) ? [{ id: first.id, group, unit }] : [],
   );
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fsidsOf } from '../../src/mapping/services/service-resources.ts';
+import { assignFsids } from '../../src/mapping/services/service-resources.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 import { companionOf } from './companion-of.ts';
@@ -103,14 +103,14 @@ describe('exports', () => {
     );
 
   it('are numbered by their places around the numbers that are given', () => {
-    expect(fsidsOf(given(undefined, '7', undefined))).toEqual(['1', '7', '3']);
-    expect(fsidsOf(given(undefined, '1'))).toEqual(['10001', '1']);
+    expect(assignFsids(given(undefined, '7', undefined))).toEqual(['1', '7', '3']);
+    expect(assignFsids(given(undefined, '1'))).toEqual(['10001', '1']);
   });
 
   it('keep their numbers when another one is added', () => {
     const before = given(undefined, '1', undefined);
     for (const added of [undefined, '5', '2'])
-      expect(fsidsOf([...before, ...given(added)]).slice(0, 3)).toEqual(fsidsOf(before));
+      expect(assignFsids([...before, ...given(added)]).slice(0, 3)).toEqual(assignFsids(before));
   });
 
   it('of different directories may not have one fsid', () => {

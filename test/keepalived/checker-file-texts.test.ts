@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { checkerFile } from '../../src/keepalived/lvs/checker-file.ts';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
+import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { understandText } from './understand-text.ts';
 
@@ -79,7 +79,7 @@ it('no text begins a line, a comment or a setting of its own in ldirectord.cf', 
   fc.assert(
     fc.property(texts, (given) => {
       const { virtualServers, directives } = understandText(configuration(given)).value;
-      const { text } = ldirectordFiles(virtualServers, directives);
+      const { text } = buildLdirectordFiles(virtualServers, directives);
       const [head = '', ...sections] = text.trimEnd().split('\n\n');
       expect(head.split('\n').slice(1).join('\n')).toMatch(
         /^fork=yes\nautoreload=no\ncleanstop=no\nreaddquiescent=yes(?:\nemailalertfrom=[^\s"#]+)?$/,

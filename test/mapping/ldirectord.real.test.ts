@@ -3,13 +3,13 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
+import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 function filesOf(text: string) {
   const { virtualServers, directives } = understandText(text).value;
-  return ldirectordFiles(virtualServers, directives);
+  return buildLdirectordFiles(virtualServers, directives);
 }
 
 const service = (lines: string, head = 'virtual_server 198.51.100.1 80') =>

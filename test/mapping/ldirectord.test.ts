@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ldirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
+import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { understandText } from '../keepalived/understand-text.ts';
 import { translateNodes } from '../memory-tree.ts';
 import { vrrpInstance } from '../vrrp-instance.ts';
 
 function filesOf(text: string) {
   const { virtualServers, directives } = understandText(text).value;
-  return ldirectordFiles(virtualServers, directives);
+  return buildLdirectordFiles(virtualServers, directives);
 }
 
 const service = (lines: string, head = 'virtual_server 198.51.100.1 80') =>
@@ -264,7 +264,7 @@ describe('the scripts for commands', () => {
           checkers: real.checkers.map((checker) => ({ ...checker, argv })),
         })) as typeof base.realServers;
         const quorumDown = { argv, from };
-        const files = ldirectordFiles([{ ...base, realServers: servers, quorumDown }], []);
+        const files = buildLdirectordFiles([{ ...base, realServers: servers, quorumDown }], []);
         for (const [script, call] of [
           [files.checkScript, ['198.51.100.1', '80', '198.51.100.2', '80']],
           [files.quorumScript, ['start', '198.51.100.1:80', 'tcp']],
@@ -281,7 +281,7 @@ describe('the scripts for commands', () => {
   it('fail for a server that they do not know, and pass over a service without commands', () => {
     if (!base) throw new Error('no virtual server');
     const quorumUp = { argv: ['/bin/false'], from: base.directive };
-    const files = ldirectordFiles([{ ...base, quorumUp }], []);
+    const files = buildLdirectordFiles([{ ...base, quorumUp }], []);
     expect(run(files.checkScript ?? '', ['198.51.100.1', '80', '198.51.100.9', '80'])).toBe(1);
     expect(run(files.quorumScript ?? '', ['start', '198.51.100.1:80', 'tcp'])).toBe(0);
   });

@@ -7,7 +7,7 @@ import { attributesOf } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
 import { type Contribution, createOrigin, createPrimitive, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { holdsData } from '../model/placed-service.ts';
+import { hasSingleWriterData } from '../model/placed-service.ts';
 import { computeNodeScores } from '../model/scores.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
@@ -44,7 +44,7 @@ function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefine
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
   const why = 'no fencing device is configured; with fencing on and no device, Pacemaker starts nothing';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
-  const unsafe = (options.companion?.services ?? []).filter(holdsData);
+  const unsafe = (options.companion?.services ?? []).filter(hasSingleWriterData);
   const warning = report(pacemakerFindings.fencingOff, {
     summary: 'the cluster is set up without fencing',
     detail:

@@ -38,7 +38,7 @@ class Losses {
    * Records a loss for each line of the block whose keyword has a reason in `lost`. Keywords without a reason are
    * skipped.
    */
-  lines(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
+  addForKeywords(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
     for (const [keyword, what] of Object.entries(lost))
       if (what) for (const line of childrenNamed(block, keyword)) this.add(line, what);
   }
@@ -48,13 +48,13 @@ class Losses {
 const mostServices = 256;
 
 /** Formats a server as `ADDRESS:PORT`, the form that ldirectord uses in its file and passes to commands. */
-function serverName({ family, value }: IpAddress, port: number): string {
+function formatAddressAndPort({ family, value }: IpAddress, port: number): string {
   const text = formatIpAddress(family, value);
   return `${family === 'ipv6' ? `[${text}]` : text}:${port}`;
 }
 
 /** True if the name of a service is a firewall mark rather than `ADDRESS:PORT`. */
-function isMark(service: string): boolean {
+function isFirewallMark(service: string): boolean {
   return !service.includes(':');
 }
 
@@ -64,11 +64,11 @@ function isMark(service: string): boolean {
  */
 function servicesOf({ service }: VirtualServer): string[] {
   if (service.kind === 'fwmark') return [`${service.mark}`];
-  if (service.kind === 'address') return [serverName(service.address, service.port)];
+  if (service.kind === 'address') return [formatAddressAndPort(service.address, service.port)];
   const addresses = service.group.ranges.flatMap(({ first, last, port }) => {
     const count = Math.min(Number(last.value - first.value) + 1, mostServices + 1);
     return Array.from({ length: count }, (_, index) =>
-      serverName({ ...first, value: first.value + BigInt(index) }, port),
+      formatAddressAndPort({ ...first, value: first.value + BigInt(index) }, port),
     );
   });
   return [...addresses, ...service.group.marks.map(({ mark }) => `${mark}`)];
@@ -76,16 +76,16 @@ function servicesOf({ service }: VirtualServer): string[] {
 
 /** Returns the value of ldirectord's `protocol` setting for a service. */
 function protocolOf({ protocol = 'TCP' }: VirtualServer, service: string): string {
-  return isMark(service) ? 'fwm' : protocol.toLowerCase();
+  return isFirewallMark(service) ? 'fwm' : protocol.toLowerCase();
 }
 
-type Served = ReturnType<typeof servicesOnce>[number];
+type Served = ReturnType<typeof removeDuplicateServices>[number];
 
 /**
  * Pairs each virtual server with its services, leaving out those that an earlier virtual server already has. ldirectord
  * rejects the whole file if a service appears twice.
  */
-function servicesOnce(servers: readonly VirtualServer[], losses: Losses) {
+function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
   const taken = new Set<string>();
   return servers.map((server) => {
     const keyOf = (service: string) => `${protocolOf(server, service)} ${server.families[0]} ${service}`;
@@ -116,19 +116,19 @@ type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'
  * Generates the script that ldirectord calls for MISC_CHECK, or returns undefined if there is no such check. ldirectord
  * has only one check command per service, so the script selects the command of each real server by its arguments.
  */
-function checkScript(servers: readonly VirtualServer[]): string | undefined {
+function buildCheckScript(servers: readonly VirtualServer[]): string | undefined {
   const cases = servers.flatMap((server) =>
     server.realServers.flatMap(({ address, port, checkers }) => {
       const check = checkers.find((checker) => checker.kind === 'MISC_CHECK');
       return servicesOf(server).map((service): Case => {
         // For a firewall mark, ldirectord passes 0 as the port.
-        const name = isMark(service) ? `${service}:0` : service;
-        return [`${name} ${serverName(address, port)}`, check];
+        const name = isFirewallMark(service) ? `${service}:0` : service;
+        return [`${name} ${formatAddressAndPort(address, port)}`, check];
       });
     }),
   );
   const head = '# Calls for each server the command of its MISC_CHECK: SERVICE PORT SERVER PORT.';
-  return scriptOf(head, '"$1:$2 $3:$4"', cases, 'exit 1');
+  return buildCaseScript(head, '"$1:$2 $3:$4"', cases, 'exit 1');
 }
 
 /**
@@ -136,10 +136,10 @@ function checkScript(servers: readonly VirtualServer[]): string | undefined {
  * ldirectord calls it with `start` when a service loses its last server, and with `stop` when a server returns.
  * Services with a firewall mark are left out, because ldirectord does not pass the mark.
  */
-function quorumScript(served: readonly Served[]): string | undefined {
+function buildQuorumScript(served: readonly Served[]): string | undefined {
   const cases = served.flatMap(({ server, services }) =>
     services
-      .filter((service) => !isMark(service))
+      .filter((service) => !isFirewallMark(service))
       .map((service) => `${service} ${protocolOf(server, service)}`)
       .flatMap((words): Case[] => [
         [`start ${words}`, server.quorumDown],
@@ -148,10 +148,10 @@ function quorumScript(served: readonly Served[]): string | undefined {
   );
   const head =
     '# Calls quorum_down (start) or quorum_up (stop) of a service: start|stop SERVICE:PORT PROTOCOL.';
-  return scriptOf(head, '"$1 $2 $3"', cases, 'exit 0');
+  return buildCaseScript(head, '"$1 $2 $3"', cases, 'exit 0');
 }
 
-function scriptOf(
+function buildCaseScript(
   head: string,
   subject: string,
   cases: readonly Case[],
@@ -159,7 +159,7 @@ function scriptOf(
 ): string | undefined {
   const commands = new Map<string, string>();
   for (const [words, command] of cases)
-    if (command && !commands.has(words)) commands.set(words, commandLine(command));
+    if (command && !commands.has(words)) commands.set(words, formatCommandAsUser(command));
   if (commands.size === 0) return undefined;
   const lines = [...commands].flatMap(([words, command]) => [
     `  ${quoteText(words)})`,
@@ -170,7 +170,7 @@ function scriptOf(
 }
 
 /** Formats a shell command that runs as its configured user. Without a user it runs as root, like ldirectord itself. */
-function commandLine({ argv, user }: NonNullable<Case[1]>): string {
+function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
   const words = argv.map(quoteText).join(' ');
   if (!user || user.user === 'root') return words;
   const group = user.group === undefined ? '' : ` -g ${quoteText(user.group)}`;
@@ -205,23 +205,25 @@ interface Pair<Check = Checker> {
  * `settings`, the `kept` checks, and, if the real servers differ, the request and expected answer of each in
  * `requests`.
  */
-function serverCheck(server: VirtualServer, losses: Losses) {
+function chooseHealthCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
   for (const kind of Object.keys(expressible) as Kind[]) {
     const pairs = realServers.flatMap((real): Pair[] => {
-      const check = real.checkers.find((checker) => checker.kind === kind && isUsable(checker, protocol));
+      const check = real.checkers.find(
+        (checker) => checker.kind === kind && isSupportedCheck(checker, protocol),
+      );
       return check ? [{ real, check }] : [];
     });
     if (pairs.length < realServers.length) continue;
     const kept = pairs.map(({ check }) => check);
-    dropOthers(server, kept, `it runs only one check per server, here ${kind}`, losses);
+    dropOtherChecks(server, kept, `it runs only one check per server, here ${kind}`, losses);
     const pages = pairs.flatMap(({ real, check }) => ('urls' in check ? [{ real, check }] : []));
-    const { requests, settings } = pageCheck(pages, server, losses);
-    const name = oneForAll(
+    const { requests, settings } = translateHttpChecks(pages, server, losses);
+    const name = chooseSharedValue(
       kept.filter((check) => check.kind === 'DNS_CHECK'),
       (check) => check.name,
       ({ directive }) =>
-        losses.lines(directive, {
+        losses.addForKeywords(directive, {
           name: 'ldirectord queries all servers for the DNS name of the first check',
         }),
     );
@@ -231,20 +233,20 @@ function serverCheck(server: VirtualServer, losses: Losses) {
         // The pattern "." accepts any address in the DNS answer, as Keepalived does.
         ...(name !== undefined && { request: `"${name}"`, receive: '"."' }),
         ...settings,
-        ...portSetting(pairs, losses),
+        ...chooseCheckPort(pairs, losses),
       },
       requests,
       kept,
     };
   }
-  return commonCheck(server, losses);
+  return chooseFallbackCheck(server, losses);
 }
 
 /**
  * Returns the value of the first item, because ldirectord has one value for all real servers. Calls `lose` for each
  * item that has a different value.
  */
-function oneForAll<Item, Value>(
+function chooseSharedValue<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Value,
   lose: (item: Item, value: Value) => void,
@@ -260,12 +262,12 @@ function oneForAll<Item, Value>(
  * True if ldirectord can run this check. For a UDP service it would replace a TCP check with a ping, and its DNS check
  * can only query A records.
  */
-function isUsable(checker: Checker, protocol: VirtualServer['protocol']): boolean {
+function isSupportedCheck(checker: Checker, protocol: VirtualServer['protocol']): boolean {
   if (checker.kind === 'TCP_CHECK') return protocol !== 'UDP';
   return checker.kind !== 'DNS_CHECK' || checker.recordType === 'A';
 }
 
-function dropOthers(
+function dropOtherChecks(
   { realServers }: VirtualServer,
   kept: readonly Checker[],
   why: string,
@@ -278,7 +280,7 @@ function dropOthers(
 /**
  * Chooses a basic check (ping, connect or none) when the real servers share no kind of check that ldirectord supports.
  */
-function commonCheck(server: VirtualServer, losses: Losses) {
+function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
@@ -292,41 +294,41 @@ function commonCheck(server: VirtualServer, losses: Losses) {
     ),
   );
   const why = `the servers share no check that it supports, so it tries ${instead} instead`;
-  dropOthers(server, kept, why, losses);
+  dropOtherChecks(server, kept, why, losses);
   const without = `ldirectord tries ${instead}; in Keepalived this server had no check and was always up`;
   for (const { checkers, directive } of realServers)
     if (checkers.length === 0) losses.add(directive, without);
   return { settings: { checktype }, requests: undefined, kept };
 }
 
-function portSetting(pairs: readonly Pair[], losses: Losses): Settings {
+function chooseCheckPort(pairs: readonly Pair[], losses: Losses): Settings {
   const portOf = ({ real, check }: Pair) => ('connection' in check ? check.connection.port : real.port);
   if (pairs.every((pair) => portOf(pair) === pair.real.port)) return {};
-  const checkport = oneForAll(pairs, portOf, ({ check }, port) =>
-    losses.lines(check.directive, { connect_port: `ldirectord checks all servers on port ${port}` }),
+  const checkport = chooseSharedValue(pairs, portOf, ({ check }, port) =>
+    losses.addForKeywords(check.directive, { connect_port: `ldirectord checks all servers on port ${port}` }),
   );
   return { checkport: checkport || undefined };
 }
 
-function pageCheck(
+function translateHttpChecks(
   pairs: readonly Pair<HttpCheck>[],
   { virtualHost: common }: VirtualServer,
   losses: Losses,
 ) {
-  const [first, ...others] = pairs.map(({ check }) => requestOf(check, losses));
+  const [first, ...others] = pairs.map(({ check }) => translateHttpRequest(check, losses));
   if (!first) return { settings: {}, requests: undefined };
   const isSame = others.every(
     ({ request, receive }) => request === first.request && receive === first.receive,
   );
   // Keepalived uses the innermost `virtualhost` line: that of the url, the check, the real_server or the
   // virtual_server.
-  const host = oneForAll(
+  const host = chooseSharedValue(
     pairs,
     ({ real, check }) => check.urls[0]?.virtualHost ?? check.virtualHost ?? real.virtualHost ?? common,
     ({ real, check }, value) => {
       const what = `ldirectord sends the same Host header to all servers: ${value ?? 'none'}`;
       losses.add(check.directive, what);
-      losses.lines(real.directive, { virtualhost: what });
+      losses.addForKeywords(real.directive, { virtualhost: what });
     },
   );
   const isPlain = /^[^"#\s]+$/.test(host ?? 'none');
@@ -346,7 +348,7 @@ function pageCheck(
  * Returns the path that ldirectord requests and the pattern that the answer must match, both in quotes. An empty
  * pattern matches any answer.
  */
-function requestOf({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
+function translateHttpRequest({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
   for (const { directive } of others)
     losses.drop(directive, 'ldirectord requests only the first page from each server');
   if (!url) return { request: '"/"', receive: '""' };
@@ -359,8 +361,8 @@ function requestOf({ urls: [url, ...others] }: HttpCheck, losses: Losses) {
       'ldirectord accepts the codes 200 to 299, and follows redirections',
     path: !isPlain && 'ldirectord.cf cannot contain this path: ldirectord requests / instead',
   };
-  losses.lines(directive, lost);
-  return { request: `"${isPlain ? path : '/'}"`, receive: `"${bodyExpression(url, losses)}"` };
+  losses.addForKeywords(directive, lost);
+  return { request: `"${isPlain ? path : '/'}"`, receive: `"${translateBodyRegex(url, losses)}"` };
 }
 
 const isQuotable = (text: string) => /^[^"#\t\r\n]*$/.test(text);
@@ -374,16 +376,16 @@ const letters: Readonly<Record<string, string>> = {
 };
 
 /** Returns the Perl regular expression that the response body must match. An empty string matches any body. */
-function bodyExpression({ regex, directive }: CheckedUrl, losses: Losses): string {
+function translateBodyRegex({ regex, directive }: CheckedUrl, losses: Losses): string {
   if (!regex) return '';
   const { pattern, options, minOffset, maxOffset, noMatch } = regex;
   if (!isQuotable(pattern)) {
-    losses.lines(directive, { regex: 'ldirectord.cf cannot contain this expression' });
+    losses.addForKeywords(directive, { regex: 'ldirectord.cf cannot contain this expression' });
     return '';
   }
   const flags = options.flatMap((option) => entryIn(letters, option) ?? []).join('');
   const wholePage = 'ldirectord searches the whole page';
-  losses.lines(directive, {
+  losses.addForKeywords(directive, {
     regex_options: flags.length < options.length && 'Perl, which ldirectord uses, has no such option',
     regex_min_offset: minOffset > 0 && wholePage,
     regex_max_offset: maxOffset !== undefined && wholePage,
@@ -400,18 +402,18 @@ type Settings = Readonly<Record<string, string | number | readonly string[] | un
 const methods = { NAT: 'masq', DR: 'gate', TUN: 'ipip' } as const;
 
 /** Formats a virtual server for ldirectord.cf, with one section for each of its services. */
-function virtualSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
+function formatVirtualSections({ server, services }: Served, mail: Settings, losses: Losses): string[] {
   if (services.length === 0) return [];
   const { realServers, sorryServer, quorumUp, quorumDown, snmpName = '' } = server;
   const persistent = server.persistenceTimeoutS || undefined;
-  const check = serverCheck(server, losses);
-  loseLines(server, check.kept, losses);
+  const check = chooseHealthCheck(server, losses);
+  recordUnsupportedLines(server, check.kept, losses);
   const six = server.families[0] === 'ipv6' ? '6' : '';
   const settings: Settings = {
-    [`real${six}`]: realServers.map((real, index) => realLine(real, check.requests?.[index])),
+    [`real${six}`]: realServers.map((real, index) => formatRealServerLine(real, check.requests?.[index])),
     [`fallback${six}`]:
       sorryServer &&
-      `${serverName(sorryServer.address, sorryServer.port)} ${methods[sorryServer.forwarding.method]}`,
+      `${formatAddressAndPort(sorryServer.address, sorryServer.port)} ${methods[sorryServer.forwarding.method]}`,
     scheduler: server.scheduler,
     schedflags: server.schedulerFlags.join(',') || undefined,
     persistent,
@@ -419,12 +421,12 @@ function virtualSections({ server, services }: Served, mail: Settings, losses: L
     ops: server.onePacket ? 'yes' : undefined,
     quiescent: realServers.every((real) => real.inhibitOnFailure) ? 'yes' : 'no',
     ...check.settings,
-    ...timers(server, check.kept),
+    ...computeCheckTimers(server, check.kept),
     ...([server, ...realServers].some(({ smtpAlert }) => smtpAlert) && mail),
     servicename: /^[^#\t\r\n]+$/.test(snmpName) ? snmpName : undefined,
   };
   return services.map((service) => {
-    const isTold = (quorumUp || quorumDown) && !isMark(service);
+    const isTold = (quorumUp || quorumDown) && !isFirewallMark(service);
     const fallbackcommand = isTold ? `"${quorumScriptPath}"` : undefined;
     const all = { ...settings, fallbackcommand, protocol: protocolOf(server, service) };
     const lines = Object.entries(all).flatMap(([name, value = []]) =>
@@ -435,7 +437,7 @@ function virtualSections({ server, services }: Served, mail: Settings, losses: L
 }
 
 /** Returns why ldirectord cannot serve a virtual server, or undefined if it can. */
-function problemOf(server: VirtualServer): string | undefined {
+function findReasonToRefuse(server: VirtualServer): string | undefined {
   const { protocol, families, realServers, sorryServer } = server;
   const [family = 'ipv4', second] = families;
   if (protocol === 'SCTP') return 'ldirectord balances TCP, UDP and firewall marks, not SCTP';
@@ -447,10 +449,10 @@ function problemOf(server: VirtualServer): string | undefined {
   return undefined;
 }
 
-function realLine(real: RealServer, request: string | undefined): string {
+function formatRealServerLine(real: RealServer, request: string | undefined): string {
   const { address, port, weight, forwarding, upperThreshold, lowerThreshold } = real;
   return [
-    serverName(address, port),
+    formatAddressAndPort(address, port),
     methods[forwarding.method],
     weight,
     ...(request === undefined ? [] : [request]),
@@ -463,17 +465,17 @@ function realLine(real: RealServer, request: string | undefined): string {
  * Returns ldirectord's interval and timeouts, rounded up to whole seconds, and a failure count that equals Keepalived's
  * number of attempts.
  */
-function timers(server: VirtualServer, kept: readonly Checker[]): Settings {
+function computeCheckTimers(server: VirtualServer, kept: readonly Checker[]): Settings {
   const repeated = kept.filter((checker) => 'delayLoopMs' in checker);
-  const shortest = (values: readonly number[], otherwise: number) =>
+  const shortestInSeconds = (values: readonly number[], otherwise: number) =>
     Math.max(1, Math.ceil((values.length > 0 ? Math.min(...values) : otherwise) / 1000));
   const timeouts = kept.flatMap((checker) => {
     if ('connection' in checker) return checker.connection.connectTimeoutMs;
     return checker.kind === 'MISC_CHECK' ? checker.timeoutMs || server.delayLoopMs : [];
   });
-  const timeoutS = shortest(timeouts, server.connectTimeoutMs);
+  const timeoutS = shortestInSeconds(timeouts, server.connectTimeoutMs);
   return {
-    checkinterval: shortest(
+    checkinterval: shortestInSeconds(
       repeated.map(({ delayLoopMs }) => delayLoopMs),
       server.delayLoopMs,
     ),
@@ -509,12 +511,12 @@ const lostKeywords = {
   helo_name: 'ldirectord only waits for the greeting of the mail server',
 };
 
-function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Losses): void {
+function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[], losses: Losses): void {
   const { directive, realServers, quorum, sorryServer } = server;
-  const asksPages = (checker: Checker) => 'urls' in checker;
-  const hasPages = realServers.some(({ checkers }) => checkers.some(asksPages));
+  const isHttpCheck = (checker: Checker) => 'urls' in checker;
+  const hasPages = realServers.some(({ checkers }) => checkers.some(isHttpCheck));
   const ofMark =
-    servicesOf(server).some(isMark) &&
+    servicesOf(server).some(isFirewallMark) &&
     'ldirectord does not pass the firewall mark to a command, so the command runs only for services with an address';
   const lost = {
     ...lostKeywords,
@@ -526,10 +528,11 @@ function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Loss
     inhibit_on_failure:
       new Set(realServers.map((real) => real.inhibitOnFailure)).size > 1 &&
       'ldirectord has a single inhibit_on_failure setting for all servers of a service',
-    virtualhost: hasPages && !kept.some(asksPages) && 'ldirectord requests no page from these servers',
+    virtualhost: hasPages && !kept.some(isHttpCheck) && 'ldirectord requests no page from these servers',
   };
   const servers = [directive, ...realServers.map((real) => real.directive)];
-  for (const block of [...servers, ...kept.map((checker) => checker.directive)]) losses.lines(block, lost);
+  for (const block of [...servers, ...kept.map((checker) => checker.directive)])
+    losses.addForKeywords(block, lost);
   for (const line of servers.flatMap(({ children }) => children)) {
     const isMethod = /^(?:lb_kind|lvs_method|sorry_server_lvs_method)$/.test(line.directive.words[0].value);
     const [method, ...tunnel] = argumentsOf(line);
@@ -543,22 +546,25 @@ function loseLines(server: VirtualServer, kept: readonly Checker[], losses: Loss
  * `losses`, which ldirectord does differently, and the `refused` virtual servers, which it cannot serve at all.
  * @param directives all directives of the node, from which the mail settings are read
  */
-export function ldirectordFiles(servers: readonly VirtualServer[], directives: readonly BoundDirective[]) {
+export function buildLdirectordFiles(
+  servers: readonly VirtualServer[],
+  directives: readonly BoundDirective[],
+) {
   const losses = new Losses();
   const refused = servers.flatMap((server) => {
-    const what = problemOf(server);
+    const what = findReasonToRefuse(server);
     return what === undefined ? [] : [{ directive: server.directive, what }];
   });
-  const mail = mailSettings(directives);
-  const served = refused.length > 0 ? [] : servicesOnce(servers, losses);
-  const sections = served.flatMap((virtual) => virtualSections(virtual, mail.section, losses));
+  const mail = buildMailSettings(directives);
+  const served = refused.length > 0 ? [] : removeDuplicateServices(servers, losses);
+  const sections = served.flatMap((virtual) => formatVirtualSections(virtual, mail.section, losses));
   const checked = servers.filter(({ realServers }) =>
     realServers.every(({ checkers }) => checkers.some(({ kind }) => kind === 'MISC_CHECK')),
   );
   return {
     text: `${[[head, ...mail.global].join('\n'), ...sections].join('\n\n')}\n`,
-    checkScript: checkScript(checked),
-    quorumScript: quorumScript(served),
+    checkScript: buildCheckScript(checked),
+    quorumScript: buildQuorumScript(served),
     losses: [...losses.found.values()],
     refused,
   };
@@ -579,18 +585,18 @@ readdquiescent=yes`;
  * Returns the global and per-service settings that make ldirectord send mail as Keepalived did. Both are empty if
  * Keepalived sent none.
  */
-function mailSettings(directives: readonly BoundDirective[]) {
+function buildMailSettings(directives: readonly BoundDirective[]) {
   const recipients = findGlobalLines({ directives }, 'notification_email')
     .flatMap((list) => list.children)
     .flatMap(({ directive }) => directive.words.map(({ value }) => value))
     .filter((address) => /^[^\s"#,]+$/.test(address));
-  const last = (keyword: string) =>
+  const readLastArgument = (keyword: string) =>
     findGlobalLines({ directives }, keyword)
       .map((line) => argumentOf(line))
       .at(-1) ?? '';
-  const smtp = last('smtp_server');
+  const smtp = readLastArgument('smtp_server');
   if (recipients.length === 0 || !/^[0-9A-Za-z._+-]+$/.test(smtp)) return { global: [], section: {} };
-  const from = last('notification_email_from');
+  const from = readLastArgument('notification_email_from');
   return {
     global: /^[^\s"#]+$/.test(from) ? [`emailalertfrom=${from}`] : [],
     section: { emailalert: `"${recipients.join(', ')}"`, smtp },

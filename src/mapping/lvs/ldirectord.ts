@@ -13,8 +13,8 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import { colocateWithClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
-import { checkScriptPath, type Loss, ldirectordFiles, quorumScriptPath } from './ldirectord-files.ts';
-import { checkerSettings } from './virtual-server.ts';
+import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
+import { findCheckerSettings } from './virtual-server.ts';
 
 export const ldirectordFilePath = '/etc/ha.d/ldirectord-kp2pcm.cf';
 
@@ -57,13 +57,16 @@ export const ldirectord: Rule = {
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
         .orders;
     });
-    return [{ resources: [agent, clone], constraints, orders }, ...serving.map(onNode)];
+    return [{ resources: [agent, clone], constraints, orders }, ...serving.map(configureLdirectordOnNode)];
   },
 };
 
-function onNode(configuration: NodeConfiguration): Contribution {
+function configureLdirectordOnNode(configuration: NodeConfiguration): Contribution {
   const { node, virtualServers, directives, sslClient } = configuration;
-  const { text, checkScript, quorumScript, losses, refused } = ldirectordFiles(virtualServers, directives);
+  const { text, checkScript, quorumScript, losses, refused } = buildLdirectordFiles(
+    virtualServers,
+    directives,
+  );
   const files = [
     [ldirectordFilePath, '0600', text, `the virtual servers of ${node} for ldirectord`],
     [checkScriptPath, '0755', checkScript, `the commands of MISC_CHECK, for ldirectord on ${node}`],
@@ -87,7 +90,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
     balancers: [{ node, keeper: 'ldirectord', origin: createOrigin(name, 'approximate', why, servers) }],
     outcomes: [
       ...assignServerOutcomes(configuration, losses),
-      ...checkerSettings(configuration).flatMap(settingOutcome),
+      ...findCheckerSettings(configuration).flatMap(assignCheckerSettingOutcome),
       ...assignTlsOutcomes(configuration, usesTls),
     ],
     diagnostics: [
@@ -141,7 +144,7 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
         [line],
         'approximate',
         `${what.replace(/^(?!ldirectord)./, (letter) => letter.toUpperCase())}.`,
-        wayOutOf(line),
+        chooseWorkaround(line),
       ),
     ),
     ...assignOutcome(
@@ -156,7 +159,7 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
  * Returns the workaround for a line that ldirectord does not support. For an HTTP check it suggests a MISC_CHECK
  * command, which must then replace the check on all servers of the service.
  */
-function wayOutOf({ keywords }: BoundDirective): string {
+function chooseWorkaround({ keywords }: BoundDirective): string {
   const isOfPage = keywords.some((keyword) => keyword === 'HTTP_GET' || keyword === 'SSL_GET');
   return isOfPage && keywords.includes('url')
     ? 'If that matters, replace this check on all servers of the service with a MISC_CHECK that runs a command such as `curl --fail`. Or translate without `--lvs ldirectord`, so that Keepalived keeps running the health checks.'
@@ -176,7 +179,7 @@ function assignTlsOutcomes({ directives }: NodeConfiguration, usesTls: boolean):
   );
 }
 
-function settingOutcome(line: BoundDirective): RuleOutcome[] {
+function assignCheckerSettingOutcome(line: BoundDirective): RuleOutcome[] {
   if (line.directive.words[0].value !== 'lvs_timeouts')
     return assignOutcome(
       [line],

@@ -47,7 +47,7 @@ export const virtualServer: Rule = {
     );
     if (options.lvs === 'ldirectord' || serving.length === 0) return { outcomes: ofIdle };
     return [
-      ...serving.map(onNode),
+      ...serving.map(keepHealthCheckerOnNode),
       {
         // If every node of the cluster needs the unit file, the plan lists it only once.
         files:
@@ -56,13 +56,13 @@ export const virtualServer: Rule = {
             : serving.map(({ node }) => ({ node, ...unitFile })),
         outcomes: ofIdle,
       },
-      unknownCheckers(serving, cluster),
+      reportNodesWithoutConfiguration(serving, cluster),
     ];
   },
 };
 
 /** Returns the part of the plan that keeps Keepalived running as the health checker on one node. */
-function onNode(configuration: NodeConfiguration): Contribution {
+function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution {
   const file = checkerFile(configuration);
   if (!file) return {};
   const { node, virtualServers } = configuration;
@@ -71,7 +71,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
   const why = `balances ${count === 1 ? 'a service' : `${count} services`}, as before, whether or not the node holds the address`;
   const password = file.password ? [file.password] : [];
   const { reason, wayOut } = defaultOutcomeOf(['SSL', 'password']);
-  const leftOut = (line: BoundDirective, summary: string, detail: string, help: string) =>
+  const reportOmittedLine = (line: BoundDirective, summary: string, detail: string, help: string) =>
     report(pacemakerFindings.leftOutOfCheckerFile, { summary, detail, at: line.directive.span, help });
   return {
     files: [
@@ -90,10 +90,10 @@ function onNode(configuration: NodeConfiguration): Contribution {
       when: 'before',
       from: placesOf([line]),
     })),
-    outcomes: assignOutcomesFor(configuration, file),
+    outcomes: assignHealthCheckerOutcomes(configuration, file),
     diagnostics: [
       ...password.map((line) =>
-        leftOut(
+        reportOmittedLine(
           line,
           "the password is not in the file for Keepalived's checkers",
           `That file includes ${checkerSecretFile} instead.`,
@@ -101,7 +101,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
         ),
       ),
       ...file.unwritable.map((line) =>
-        leftOut(
+        reportOmittedLine(
           line,
           "this line is not in the file for Keepalived's checkers: it cannot be written there",
           `${checkerFilePath} has all other lines that the health checker reads.`,
@@ -116,7 +116,7 @@ function onNode(configuration: NodeConfiguration): Contribution {
  * Assigns outcomes to the lines that only the health checker uses. Settings and tracked objects that VRRP also uses are
  * copied to the checker's file too, but get their outcome from another rule or from the default.
  */
-function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
+function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
   const users = [...instances, ...syncGroups];
   const files = new Set(users.flatMap((user) => user.trackFiles.map((entry) => entry.name)));
@@ -127,7 +127,7 @@ function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile):
   ].map(({ directive }) => directive);
   const blocks = [
     ...childrenNamed({ children: directives }, ...serverBlocks),
-    ...checkerSettings(configuration),
+    ...findCheckerSettings(configuration),
     ...trackedByCheckersAlone,
   ];
   const written = [...walkBound(blocks)].filter((bound) => file.kept.has(bound));
@@ -156,7 +156,7 @@ function assignOutcomesFor(configuration: NodeConfiguration, file: CheckerFile):
 const serverBlocks: readonly string[] = ['virtual_server', 'virtual_server_group', 'SSL'];
 
 /** Returns the settings outside the virtual server blocks that only the health checker uses. */
-export function checkerSettings({ directives }: NodeConfiguration): BoundDirective[] {
+export function findCheckerSettings({ directives }: NodeConfiguration): BoundDirective[] {
   return directives
     .flatMap((root) => [root, ...root.children])
     .filter(
@@ -176,7 +176,7 @@ const unitFile = {
  * Warns about nodes whose configuration file was not given. They may have virtual servers too, but kp2pcm cannot write
  * their health checker's file.
  */
-function unknownCheckers(
+function reportNodesWithoutConfiguration(
   [first]: readonly NodeConfiguration[],
   { nodes }: RuleContext['cluster'],
 ): Contribution {
@@ -210,9 +210,9 @@ export const syncDaemon: Rule = {
   sentence:
     "lvs_sync_daemon stays with Keepalived's health checker, without the instance name; without that checker it becomes a manual step, and without virtual servers it is not needed",
   apply({ cluster: { configurations }, options }) {
-    const found = configurations.flatMap((configuration) => daemonOf(configuration) ?? []);
+    const found = configurations.flatMap((configuration) => findSyncDaemon(configuration) ?? []);
     if (configurations.every(({ virtualServers }) => virtualServers.length === 0))
-      return nothingBalanced(found);
+      return reportUnusedSyncDaemon(found);
     return found.flatMap((daemon) => [
       {
         outcomes: assignOutcome(
@@ -221,17 +221,17 @@ export const syncDaemon: Rule = {
           'Keepalived used an earlier line, or one in global_defs, instead of this one.',
         ),
       },
-      balanced(daemon, options),
+      translateSyncDaemon(daemon, options),
     ]);
   },
 };
 
-type Found = NonNullable<ReturnType<typeof daemonOf>>;
+type Found = NonNullable<ReturnType<typeof findSyncDaemon>>;
 
 /**
  * Returns the IPVS synchronisation daemon of a node, and the other `lvs_sync_daemon` lines, which Keepalived ignores.
  */
-function daemonOf(configuration: NodeConfiguration) {
+function findSyncDaemon(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
   const others = [
     ...findGlobalLines(configuration, 'lvs_sync_daemon'),
@@ -242,7 +242,7 @@ function daemonOf(configuration: NodeConfiguration) {
   return daemon && { configuration, daemon, others };
 }
 
-function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
+function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
   // The rule for virtual servers reports a line that cannot be written to the checker's file.
@@ -261,7 +261,7 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
     `Synchronise IPVS connections of ${configuration.node}`,
     [directive],
     'Keepalived made the kernel synchronise IPVS connections between the nodes. After the migration they are not synchronised, and open connections through IPVS break at a failover.',
-    `To synchronise them again, ${wayOutOn([configuration.node], commandsFor(configuration, daemon))}`,
+    `To synchronise them again, ${describeManualSync([configuration.node], formatIpvsadmCommands(configuration, daemon))}`,
   );
 }
 
@@ -269,14 +269,14 @@ function balanced({ configuration, daemon }: Found, { lvs }: TranslateOptions): 
  * Reports an `lvs_sync_daemon` line in a cluster without virtual servers. The line is often copied from sample files,
  * and has no effect unless another program configures IPVS.
  */
-function nothingBalanced(found: readonly Found[]): Contribution {
+function reportUnusedSyncDaemon(found: readonly Found[]): Contribution {
   const [first, ...others] = found;
   if (!first) return {};
   const { directive } = first.daemon.directive;
-  const ways = groupedBy(found, ({ configuration, daemon }) => commandsFor(configuration, daemon));
+  const ways = groupedBy(found, ({ configuration, daemon }) => formatIpvsadmCommands(configuration, daemon));
   const otherwise = [...ways]
     .map(([commands, own]) =>
-      wayOutOn(
+      describeManualSync(
         own.map(({ configuration }) => configuration.node),
         commands,
       ),
@@ -313,7 +313,7 @@ const optionOf: Readonly<Record<string, string>> = {
   group: '--mcast-group',
 };
 
-function commandsFor({ instances }: NodeConfiguration, daemon: SyncDaemon): string {
+function formatIpvsadmCommands({ instances }: NodeConfiguration, daemon: SyncDaemon): string {
   const options = syncOptions(daemon, instances).map(
     ([option, value]) => ` ${optionOf[option] ?? option} ${quoteText(value)}`,
   );
@@ -322,6 +322,6 @@ function commandsFor({ instances }: NodeConfiguration, daemon: SyncDaemon): stri
   return `${command('master')} and ${command('backup')}`;
 }
 
-function wayOutOn(nodes: readonly string[], commands: string): string {
+function describeManualSync(nodes: readonly string[], commands: string): string {
   return `run both the sender and the receiver on ${nodes.join(' and ')}, from a systemd unit that starts after network-online.target: ${commands}.`;
 }

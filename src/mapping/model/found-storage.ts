@@ -4,7 +4,7 @@ import { findCheckedUnit } from '../../keepalived/services/script-services.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { isEventSupported, type MovingGroup } from './moving-group.ts';
-import { notifyOwners } from './notify-owners.ts';
+import { listNotifyOwners } from './notify-owners.ts';
 import { sharedTypes } from './placed-service.ts';
 import { trackingOf } from './tracking.ts';
 
@@ -13,7 +13,7 @@ export type FoundStorage = ReturnType<typeof findStorage>;
 
 export function findStorage(group: MovingGroup, { configurations }: FailoverCluster) {
   const storages = configurations.flatMap(({ storage }) => storage ?? []);
-  const scripts = notifyOwners(group)
+  const scripts = listNotifyOwners(group)
     .flatMap(({ members }) =>
       members.flatMap(({ configured }) => configured.scripts.filter(isEventSupported)),
     )

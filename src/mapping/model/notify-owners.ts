@@ -30,7 +30,7 @@ export interface NotifyOwner {
  * Lists the instances of a resource group and then its sync group, which is the order in which Keepalived runs their
  * notify scripts.
  */
-export function notifyOwners(group: MovingGroup): NotifyOwner[] {
+export function listNotifyOwners(group: MovingGroup): NotifyOwner[] {
   const { instances, syncGroups, name } = group.source;
   const memberOf = ({ directive, smtpAlert, notifyScripts: scripts }: VrrpInstance | SyncGroup) => {
     return { directive, smtpAlert, scripts };
@@ -56,17 +56,17 @@ export function findOwnersToNotify(
   groups: readonly MovingGroup[],
   replaced: ReadonlySet<NotifyScript>,
 ): NotifyOwner[] {
-  const left = ({ node, configured }: MemberOf<NotifyMember>) => ({
+  const removeReplacedScripts = ({ node, configured }: MemberOf<NotifyMember>) => ({
     node,
     configured: { ...configured, scripts: configured.scripts.filter((script) => !replaced.has(script)) },
   });
   return groups
-    .flatMap(notifyOwners)
-    .map((owner) => ({ ...owner, members: owner.members.map(left) }))
+    .flatMap(listNotifyOwners)
+    .map((owner) => ({ ...owner, members: owner.members.map(removeReplacedScripts) }))
     .filter(
       ({ members, group }) =>
         members.some(({ configured }) => configured.scripts.some(isEventSupported)) ||
-        fifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
+        listFifoPaths(cluster, group.nodes).some(({ configured }) => configured.length > 0),
     );
 }
 
@@ -79,7 +79,7 @@ export function fifosOf({ globals }: NodeConfiguration) {
   );
 }
 
-function fifoPaths(
+function listFifoPaths(
   { configurations }: FailoverCluster,
   nodes: readonly string[],
 ): MemberOf<readonly string[]>[] {
@@ -96,13 +96,15 @@ function fifoPaths(
  * priority from the location rules of the resource group.
  * @param serviceRules additional words for the parameter `rules`, for services that replace checks
  */
-export function notifyParameters(
+export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,
   cluster: FailoverCluster,
   constraints: readonly Constraint[],
   serviceRules: readonly string[],
 ): Record<string, string> {
-  const users = members.flatMap(({ configured }) => configured.scripts.map(({ user }) => accountWords(user)));
+  const users = members.flatMap(({ configured }) =>
+    configured.scripts.map(({ user }) => toAccountWords(user)),
+  );
   const [only, ...others] = new Set(
     users.map((user) => joinArgumentsPerNode([{ node: '', configured: user }]) ?? ''),
   );
@@ -111,7 +113,7 @@ export function notifyParameters(
     ...(type === 'GROUP' && { type }),
     name: joinArguments([name]),
     ...(type === 'INSTANCE' && {
-      priority: perNode(members, ({ instance }) => [`${instance?.priority.value}`]),
+      priority: joinMemberWordsPerNode(members, ({ instance }) => [`${instance?.priority.value}`]),
     }),
     addresses: joinArguments(group.addresses.map(({ address }) => address.first.address.text)),
     user: common,
@@ -119,18 +121,22 @@ export function notifyParameters(
   for (const event of ['master', 'backup', 'fault', 'stop', 'deleted', 'any']) {
     const parameter = event === 'any' ? 'notify' : `notify_${event}`;
     const find = ({ scripts }: NotifyMember) => scripts.find((script) => script.event === event);
-    words[parameter] = perNode(members, (member) => find(member)?.argv ?? []);
+    words[parameter] = joinMemberWordsPerNode(members, (member) => find(member)?.argv ?? []);
     if (common === undefined)
-      words[`${parameter}_user`] = perNode(members, (member) => accountWords(find(member)?.user));
+      words[`${parameter}_user`] = joinMemberWordsPerNode(members, (member) =>
+        toAccountWords(find(member)?.user),
+      );
   }
-  words['deleted'] = perNode(members, (member) => (member.instance?.notifiesDeleted.value ? ['true'] : []));
+  words['deleted'] = joinMemberWordsPerNode(members, (member) =>
+    member.instance?.notifiesDeleted.value ? ['true'] : [],
+  );
   if (members.some(({ configured }) => configured.instance?.notifiesPriorityChanges.value))
     words['priority_changes'] = 'true';
   const rules = constraints.filter(({ resource }) => resource === group.id);
   words['rules'] = joinArgumentsPerNode(
     group.nodes.map((node) => ({
       node,
-      configured: [...rules.flatMap((rule) => ruleWords(rule, node)), ...serviceRules],
+      configured: [...rules.flatMap((rule) => encodeLocationRule(rule, node)), ...serviceRules],
     })),
   );
   words['umask'] = joinArgumentsPerNode(
@@ -141,13 +147,13 @@ export function notifyParameters(
         configured: [formatUmask(configuration) ?? []].flat(),
       })),
   );
-  words['fifo'] = joinArgumentsPerNode(fifoPaths(cluster, group.nodes));
+  words['fifo'] = joinArgumentsPerNode(listFifoPaths(cluster, group.nodes));
   return Object.fromEntries(
     Object.entries(words).filter((entry): entry is [string, string] => (entry[1] ?? '') !== ''),
   );
 }
 
-function perNode(
+function joinMemberWordsPerNode(
   members: readonly MemberOf<NotifyMember>[],
   words: (member: NotifyMember) => readonly string[],
 ): string | undefined {
@@ -160,13 +166,13 @@ function perNode(
  * Returns the user and group of a script as words for an agent parameter. With an empty list, the agent uses
  * Keepalived's default.
  */
-export function accountWords(account: ScriptUser | undefined): string[] {
+export function toAccountWords(account: ScriptUser | undefined): string[] {
   if (!account) return [];
   return account.group === undefined ? [account.user] : [account.user, account.group];
 }
 
 /** Encodes a location rule for the notify agent as four words: attribute, comparison, value and score. */
-function ruleWords(rule: Constraint, node: string): string[] {
+function encodeLocationRule(rule: Constraint, node: string): string[] {
   if (rule.kind === 'prefers' || rule.kind === 'avoids' || rule.kind === 'unreported') return [];
   if (rule.node !== undefined && rule.node !== node) return [];
   if (rule.kind === 'score-attribute') return [rule.attribute, 'score', '-', '-'];

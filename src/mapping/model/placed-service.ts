@@ -17,12 +17,12 @@ function unitsOfService({ what }: Service): string[] {
  * Returns the unit that a `systemd:` or `service:` agent runs. Each instance of a template unit counts as a separate
  * unit.
  */
-export function systemdUnit(agent: string): string | undefined {
+export function parseSystemdUnit(agent: string): string | undefined {
   return /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
 }
 
 /** Returns the instruction for disabling the start of a unit at boot, without stopping the unit now. */
-export function notAtBoot(unit: string, nodes: string): string {
+export function describeDisablingAtBoot(unit: string, nodes: string): string {
   const [, version, cluster] = /^postgresql@([\d.]+)-(.+?)(?:\.service)?$/.exec(unit) ?? [];
   return version === undefined
     ? `run \`systemctl disable ${unit}\` on ${nodes}, without --now`
@@ -92,7 +92,7 @@ export function placeService(service: Service, groups: readonly MovingGroup[]): 
  * Describes a unit that --manage-services has found as if kp2pcm.yaml defined it. The caller adds its placement and
  * operations.
  */
-export function foundUnit(id: string, at: Span, found: NonNullable<PlacedService['found']>) {
+export function createServiceForUnit(id: string, at: Span, found: NonNullable<PlacedService['found']>) {
   const what = { kind: 'agent', agent: { value: `systemd:${found.unit}`, at } } as const;
   return { name: { value: id, at }, what, parameters: [], meta: [], units: [found.unit], found };
 }
@@ -102,7 +102,7 @@ export function foundUnit(id: string, at: Span, found: NonNullable<PlacedService
  * given group for a clone. `score` is the score with which the group needs a clone. Returns undefined if the service
  * follows an instance that does not exist.
  */
-export function placeOf({ place, home, needing }: PlacedService, group: MovingGroup) {
+export function locateService({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {
     const score = needing.find((needed) => needed.group === group)?.score;
     return { runs: 'on every node', home: group, score } as const;
@@ -112,7 +112,7 @@ export function placeOf({ place, home, needing }: PlacedService, group: MovingGr
 }
 
 /** Returns the name of a service for use in a message, and mentions kp2pcm.yaml if the service is defined there. */
-export function serviceInWords({ name, found }: PlacedService): string {
+export function formatServiceName({ name, found }: PlacedService): string {
   return found ? name.value : `${name.value} of kp2pcm.yaml`;
 }
 
@@ -130,7 +130,7 @@ export const dataAgents =
 export const sharedTypes = /^(?:nfs4?|cifs|smb3|glusterfs|ceph|fuse\..*|lustre|gfs2|ocfs2|tmpfs)$/;
 
 /** True if running the service on two nodes at once may destroy data. */
-export function holdsData({ what, parameters, place }: Service): boolean {
+export function hasSingleWriterData({ what, parameters, place }: Service): boolean {
   switch (what.kind) {
     case 'nginx':
       return false;

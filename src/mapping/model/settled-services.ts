@@ -18,36 +18,36 @@ import { ElementIds } from '../../plan/element-ids.ts';
 import type { CheckOffer } from '../../plan/plan.ts';
 import { createOrigin, formatInterval } from '../contribution.ts';
 import { isEventSupported, type MovingGroup } from './moving-group.ts';
-import { findOwnersToNotify, notifyOwners } from './notify-owners.ts';
-import { foundUnit, type PlacedService, placeOf, placeService } from './placed-service.ts';
+import { findOwnersToNotify, listNotifyOwners } from './notify-owners.ts';
+import { createServiceForUnit, locateService, type PlacedService, placeService } from './placed-service.ts';
 import { findStorageScripts } from './storage-scripts.ts';
 import {
   type Checks,
-  configuredNodes,
+  listConfiguredNodes,
   type ObjectCheck,
-  rulesPerNode,
+  splitRulesByNode,
   type TrackEffect,
   trackingOf,
 } from './tracking.ts';
 
 /** A vrrp_script or vrrp_track_process, together with the service or host that it tests. */
-type Asking = ReturnType<typeof askingChecks>[number];
+type AnalysedCheck = ReturnType<typeof analyseChecks>[number];
 
-function askingChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
+function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
   // The effects are indexed by check, because a configuration may have thousands of checks and groups.
   const effects = groups.flatMap((group) =>
     trackingOf(group.source).effects.map((effect) => ({ group, effect })),
   );
-  const tracked = groupedBy(effects, ({ effect }) => keyOf(effect));
-  const askingOf = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
+  const tracked = groupedBy(effects, ({ effect }) => trackedObjectKey(effect));
+  const analyseCheck = (kind: 'script' | 'process', check: ObjectCheck<VrrpScript | TrackedProcess>) => {
     const { name, variants } = check;
     const unit = kind === 'script' ? declared.get(name) : undefined;
     const [idiom, ...others] = variants.map(({ definition }): Idiom | undefined =>
       unit === undefined ? idiomOf(definition) : { kind: 'service', unit, isGuess: false },
     );
     const isAlike = others.every((other) => JSON.stringify(other) === JSON.stringify(idiom));
-    const byGroup = groupedBy(tracked.get(keyOf({ kind, name })) ?? [], ({ group }) => group);
+    const byGroup = groupedBy(tracked.get(trackedObjectKey({ kind, name })) ?? [], ({ group }) => group);
     return {
       kind,
       name,
@@ -72,17 +72,17 @@ function askingChecks({ scripts, processes }: Checks, { groups, companion }: Sur
     };
   };
   return [
-    ...scripts.map((check) => askingOf('script', check)),
-    ...processes.map((check) => askingOf('process', check)),
+    ...scripts.map((check) => analyseCheck('script', check)),
+    ...processes.map((check) => analyseCheck('process', check)),
   ];
 }
 
-export function keyOf({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
+export function trackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'name'>): string {
   return `${kind} ${name}`;
 }
 
 /** A check of one resource group, paired with the cluster service that the check tests. */
-export type AskedService = ReturnType<typeof findAsked>[number];
+export type AskedService = ReturnType<typeof matchChecksToServices>[number];
 
 /** A cluster service that a check tests, and the unit name by which the check refers to it. */
 interface FoundService {
@@ -97,15 +97,15 @@ interface FoundService {
  * @param servicesOf returns the services that a check tests
  * @param told the IDs of the groups whose notify scripts or FIFOs are notified of check results
  */
-function findAsked(
-  asking: readonly Asking[],
-  servicesOf: (check: Asking) => readonly FoundService[],
+function matchChecksToServices(
+  asking: readonly AnalysedCheck[],
+  servicesOf: (check: AnalysedCheck) => readonly FoundService[],
   told: ReadonlySet<string>,
 ) {
   const found = asking.flatMap((check) =>
     servicesOf(check).flatMap((asked) =>
       check.tracked.flatMap(({ group, effects }) => {
-        const place = placeOf(asked.service, group);
+        const place = locateService(asked.service, group);
         // A check with `reverse` requires that the service is not running, so the service cannot replace it.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [{ ...check, ...asked, ...place, group, effects, isTold: told.has(group.id) }];
@@ -113,12 +113,12 @@ function findAsked(
     ),
   );
   // If several services match a check, a member of the group is preferred, and then a clone that the group needs.
-  const nearness = ({ runs, score }: (typeof found)[number]) =>
+  const rankMatch = ({ runs, score }: (typeof found)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
-  const placeKey = (object: (typeof found)[number]) => `${keyOf(object)} ${object.group.id}`;
+  const placeKey = (object: (typeof found)[number]) => `${trackedObjectKey(object)} ${object.group.id}`;
   const there = groupedBy(found, placeKey);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
-  const becomesOf = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
+  const decideCheckRole = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
     // The cluster monitors the members of a group itself, so the check is not needed.
     if (runs === 'in the group' && !isGuess) return 'member';
     // The check stays but can succeed on one node only, which causes a warning.
@@ -127,17 +127,21 @@ function findAsked(
     return score === undefined ? 'counted' : 'needed-by';
   };
   return found
-    .filter((object) => there.get(placeKey(object))?.every((other) => nearness(other) <= nearness(object)))
+    .filter((object) => there.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)))
     .map((object) => {
       const same = found.filter(({ group, service }) => group === object.group && service === object.service);
       /** The combined weight of all checks with which this group tests the service. */
-      const weight = object.service.found ? object.score : togetherOf(same.flatMap(({ effects }) => effects));
-      return { ...object, weight, becomes: becomesOf(object) };
+      const weight = object.service.found
+        ? object.score
+        : sumWeightsToScore(same.flatMap(({ effects }) => effects));
+      return { ...object, weight, becomes: decideCheckRole(object) };
     });
 }
 
 /** Adds up the weights of several checks of one service, and returns the equivalent score for needed-by. */
-export function togetherOf(effects: readonly Pick<TrackEffect, 'weight' | 'name'>[]): NeededBy['score'] {
+export function sumWeightsToScore(
+  effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
+): NeededBy['score'] {
   const weights = [...new Map(effects.map(({ name, weight }) => [name, Math.abs(weight)])).values()];
   if (weights.includes(0)) return 'INFINITY';
   const sum = weights.reduce((one, other) => one + other, 0);
@@ -148,8 +152,8 @@ export function togetherOf(effects: readonly Pick<TrackEffect, 'weight' | 'name'
  * Returns the cluster services that a check tests. For a script that is not recognised, it guesses from names such as
  * `check_nginx.sh`. It guesses only services that do not run on every node, because only those can make the check fail.
  */
-function servicesAskedBy(
-  { kind, name, idiom, check: { variants } }: Asking,
+function findServicesTestedBy(
+  { kind, name, idiom, check: { variants } }: AnalysedCheck,
   services: readonly PlacedService[],
 ): FoundService[] {
   if (idiom?.kind === 'service')
@@ -171,35 +175,39 @@ function servicesAskedBy(
  * @param isTaken true if the check tests a service that the cluster already runs
  * @param isStopped true if a notify script may stop the service of the check
  */
-function takeOver(
-  asking: readonly Asking[],
-  isTaken: (check: Asking) => boolean,
-  isStopped: (check: Asking, unit: string) => boolean,
+function convertChecksToClones(
+  asking: readonly AnalysedCheck[],
+  isTaken: (check: AnalysedCheck) => boolean,
+  isStopped: (check: AnalysedCheck, unit: string) => boolean,
   ids: ElementIds | undefined,
 ) {
   const own = new Set<string>();
-  const whyStays = (unit: string, check: Asking) => {
+  const findReasonToKeepCheck = (unit: string, check: AnalysedCheck) => {
     // A service can be only one resource, and kp2pcm.yaml or a notify script has already provided this one.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
     // A colocation constraint has one score for all nodes, and cannot require that the service is not running.
-    return own.has(unit) || !check.tracked.every(hasOneWeight) ? 'weights' : undefined;
+    return own.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
-  const clones = new Map<Asking, FoundService>();
+  const clones = new Map<AnalysedCheck, FoundService>();
   const staying = asking.flatMap((check) => {
     const at = check.definitions[0]?.directive.span;
     if (!ids || check.idiom?.kind !== 'service' || !at) return [];
     const { unit } = check.idiom;
-    const why = whyStays(unit, check);
+    const why = findReasonToKeepCheck(unit, check);
     if (why) return [{ ...check, unit, why } as const];
     own.add(unit);
-    clones.set(check, { service: cloneFor(check, unit, ids.take(unit), at), unit, isGuess: false });
+    clones.set(check, {
+      service: createCloneForCheck(check, unit, ids.take(unit), at),
+      unit,
+      isGuess: false,
+    });
     return [];
   });
   return { clones, staying };
 }
 
-function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedService {
+function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
   // A penalty where the service is not running is equivalent to a bonus of the same size where it is running.
@@ -209,7 +217,11 @@ function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedServ
     score: first?.weight ? Math.abs(first.weight) : ('INFINITY' as const),
   }));
   return {
-    ...foundUnit(id, at, { unit, nodes, origin: createOrigin('managed-service', 'approximate', why, []) }),
+    ...createServiceForUnit(id, at, {
+      unit,
+      nodes,
+      origin: createOrigin('managed-service', 'approximate', why, []),
+    }),
     place: { kind: 'clone', after: [], neededBy: needing },
     needing,
     operations: [{ name: 'monitor', interval: formatInterval(intervalMs) }],
@@ -217,8 +229,8 @@ function cloneFor(check: Asking, unit: string, id: string, at: Span): PlacedServ
 }
 
 /** True if all nodes of a resource group track the check with the same weight and without `reverse`. */
-export function hasOneWeight({ group, effects }: Asking['tracked'][number]): boolean {
-  const [rule, ...others] = rulesPerNode(configuredNodes(group), effects);
+export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
+  const [rule, ...others] = splitRulesByNode(listConfiguredNodes(group), effects);
   return rule?.node === undefined && others.length === 0 && !rule?.effect.reverse;
 }
 
@@ -226,8 +238,8 @@ export function hasOneWeight({ group, effects }: Asking['tracked'][number]): boo
  * Lists the notify scripts of a resource group that the cluster can run, with those of the instances first. `call` is
  * set for a script that only starts or stops one service.
  */
-export function scriptsOf(group: MovingGroup) {
-  return notifyOwners(group).flatMap(({ members }) =>
+export function listNotifyScripts(group: MovingGroup) {
+  return listNotifyOwners(group).flatMap(({ members }) =>
     members.flatMap(({ node, configured }) =>
       configured.scripts
         .filter(isEventSupported)
@@ -240,24 +252,24 @@ export function scriptsOf(group: MovingGroup) {
  * Lists the files that the notify scripts of a resource group run, without duplicates. Service commands such as
  * `/etc/init.d/X start` are left out.
  */
-export function scriptFilesOf(group: MovingGroup): string[] {
-  const files = scriptsOf(group).flatMap(({ script, call }) =>
+export function listNotifyScriptFiles(group: MovingGroup): string[] {
+  const files = listNotifyScripts(group).flatMap(({ script, call }) =>
     call ? [] : (scriptFileOf(script.argv) ?? []),
   );
   return [...new Set(files)];
 }
 
 /** A notify script that only starts or stops a service that the cluster runs. */
-export type CalledService = ReturnType<typeof findCalled>[number];
+export type CalledService = ReturnType<typeof findServiceCommands>[number];
 
-function findCalled(groups: readonly MovingGroup[], services: readonly PlacedService[]) {
+function findServiceCommands(groups: readonly MovingGroup[], services: readonly PlacedService[]) {
   return groups.flatMap((group) => {
-    const scripts = scriptsOf(group);
+    const scripts = listNotifyScripts(group);
     return scripts.flatMap(({ node, script, call }) => {
       const service = call && services.find(({ units }) => units.includes(call.unit));
       if (!service) return [];
-      const runs = placeOf(service, group)?.runs;
-      const isLeft = runs === 'in the group' && isAlike({ ...call, ...script });
+      const runs = locateService(service, group)?.runs;
+      const isLeft = runs === 'in the group' && isDoneByCluster({ ...call, ...script });
       const stopsInBackup = scripts.some(
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
@@ -272,7 +284,7 @@ function findCalled(groups: readonly MovingGroup[], services: readonly PlacedSer
 /**
  * True if the cluster does the same as this command to a group member: start it in MASTER, and stop it in other states.
  */
-function isAlike({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
+function isDoneByCluster({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
   return verb === 'start' ? event === 'master' : !['master', 'any'].includes(event);
 }
 
@@ -283,7 +295,9 @@ function isAlike({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: 
  * of each node
  * @param taken the units that the cluster already runs
  */
-export function followingServices<Command extends Pick<NotifyScript, 'argv'> & { readonly event: string }>(
+export function findServicesOfNotifyScripts<
+  Command extends Pick<NotifyScript, 'argv'> & { readonly event: string },
+>(
   owners: readonly { readonly group: string; readonly nodes: readonly (readonly Command[])[] }[],
   taken: ReadonlySet<string>,
 ) {
@@ -310,7 +324,7 @@ export function followingServices<Command extends Pick<NotifyScript, 'argv'> & {
       callers.every((caller) => caller.group === group) &&
       nodes.every(
         (calls) =>
-          calls.every(isAlike) &&
+          calls.every(isDoneByCluster) &&
           calls.some(({ verb }) => verb === 'start') &&
           calls.some(({ verb, event }) => verb === 'stop' && event !== 'deleted'),
       );
@@ -323,23 +337,23 @@ export function followingServices<Command extends Pick<NotifyScript, 'argv'> & {
  * Creates the group members that replace notify scripts with --manage-services.
  * @param taken the units that the cluster already runs
  */
-function findNotified(
+function convertNotifyScriptsToServices(
   groups: readonly MovingGroup[],
   taken: ReadonlySet<string>,
-  waitingFor: (unit: string, group: string) => Asking | undefined,
+  waitingFor: (unit: string, group: string) => AnalysedCheck | undefined,
   ids: ElementIds,
 ): PlacedService[] {
   const owners = groups.flatMap((group) =>
-    notifyOwners(group).map(({ members }) => {
+    listNotifyOwners(group).map(({ members }) => {
       const nodes = members.map(({ configured }) => configured.scripts.filter(isEventSupported));
-      const isOnAll = [...configuredNodes(group)].every((node) =>
+      const isOnAll = [...listConfiguredNodes(group)].every((node) =>
         members.some((member) => member.node === node),
       );
       // A node without this instance runs no script, so it is represented by an empty list.
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
-  return followingServices(owners, taken).flatMap(({ unit, group, scripts }) => {
+  return findServicesOfNotifyScripts(owners, taken).flatMap(({ unit, group, scripts }) => {
     const home = groups.find((candidate) => candidate.id === group);
     const at = scripts[0]?.from.directive.span;
     if (!home || !at || waitingFor(unit, group)) return [];
@@ -347,7 +361,7 @@ function findNotified(
     const lines = scripts.map(({ from }) => from);
     const origin = createOrigin('notified-service', 'equivalent', why, lines);
     return {
-      ...foundUnit(ids.take(unit), at, { unit, nodes: home.nodes, origin }),
+      ...createServiceForUnit(ids.take(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
@@ -381,12 +395,12 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   const { cluster, groups, companion } = surroundings;
   const own = (companion?.services ?? []).map((service) => placeService(service, groups));
   const units = own.flatMap((service) => service.units);
-  const asking = askingChecks(found, surroundings);
+  const asking = analyseChecks(found, surroundings);
   const stopped = cluster.configurations.flatMap(({ stoppedChecks = [] }) => stoppedChecks);
   const waitingFor = (unit: string, group: string) =>
-    asking.find((check) => mayWait(check, unit, group, stopped));
-  const notified = ids ? findNotified(groups, new Set(units), waitingFor, ids) : [];
-  const called = findCalled(groups, [...own, ...notified]);
+    asking.find((check) => mayDeadlockWithUnit(check, unit, group, stopped));
+  const notified = ids ? convertNotifyScriptsToServices(groups, new Set(units), waitingFor, ids) : [];
+  const called = findServiceCommands(groups, [...own, ...notified]);
   const storageScripts = findStorageScripts(cluster, groups, own).filter(
     ({ script }) => !serviceCallOf(script.argv),
   );
@@ -395,38 +409,43 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   );
   const told = new Set(findOwnersToNotify(cluster, groups, replaced).map(({ group }) => group.id));
 
-  const servicesOf = (check: Asking) => [
-    ...servicesAskedBy(check, own),
+  const servicesOf = (check: AnalysedCheck) => [
+    ...findServicesTestedBy(check, own),
     ...findStoppedServices(check, notified, stopped),
   ];
-  const isTaken = (check: Asking) => [...servicesOf(check), ...servicesAskedBy(check, notified)].length > 0;
+  const isTaken = (check: AnalysedCheck) =>
+    [...servicesOf(check), ...findServicesTestedBy(check, notified)].length > 0;
   const stoppedUnits = new Set(stopped.map(({ stop }) => stop.unit));
-  const isStopped = (check: Asking, unit: string) => stoppedUnits.has(unit) || mayBeStopped(check, replaced);
-  const { clones, staying } = takeOver(asking, isTaken, isStopped, ids);
-  const asked = findAsked(asking, (check) => [clones.get(check) ?? servicesOf(check)].flat(), told);
-  const askedBy = groupedBy(asked, keyOf);
-  const groupsWhere = (check: string, ...becoming: readonly AskedService['becomes'][]) =>
-    new Set(
-      askedBy.get(check)?.flatMap((object) => (becoming.includes(object.becomes) ? [object.group.id] : [])),
-    );
+  const isStopped = (check: AnalysedCheck, unit: string) =>
+    stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
+  const { clones, staying } = convertChecksToClones(asking, isTaken, isStopped, ids);
+  const asked = matchChecksToServices(
+    asking,
+    (check) => [clones.get(check) ?? servicesOf(check)].flat(),
+    told,
+  );
+  const findGroupsByRole = indexGroupsByCheckRole(asked);
   const covered = asking.filter((check) => {
-    const notCountedBy = groupsWhere(keyOf(check), 'member', 'needed-by');
+    const notCountedBy = findGroupsByRole(trackedObjectKey(check), 'member', 'needed-by');
     return notCountedBy.size > 0 && check.tracked.every(({ group }) => notCountedBy.has(group.id));
   });
   const pings = ids ? asking.filter((check) => check.idiom?.kind === 'ping' && !covered.includes(check)) : [];
-  const gone = new Set([...covered, ...pings].map(keyOf));
-  const counting = <Check extends ObjectCheck<unknown>>(kind: Asking['kind'], checks: readonly Check[]) =>
+  const gone = new Set([...covered, ...pings].map(trackedObjectKey));
+  const keepRemaining = <Check extends ObjectCheck<unknown>>(
+    kind: AnalysedCheck['kind'],
+    checks: readonly Check[],
+  ) =>
     checks.flatMap((check) => {
-      const key = keyOf({ kind, name: check.name });
+      const key = trackedObjectKey({ kind, name: check.name });
       if (gone.has(key)) return [];
-      const notCountedBy = groupsWhere(key, 'member', 'needed-by');
-      return [{ ...check, notCountedBy, spokenForIn: groupsWhere(key, 'distant') }];
+      const notCountedBy = findGroupsByRole(key, 'member', 'needed-by');
+      return [{ ...check, notCountedBy, spokenForIn: findGroupsByRole(key, 'distant') }];
     });
   return {
     checks: {
       ...found,
-      scripts: counting('script', found.scripts),
-      processes: counting('process', found.processes),
+      scripts: keepRemaining('script', found.scripts),
+      processes: keepRemaining('process', found.processes),
     },
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
@@ -435,9 +454,9 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
       called,
       storageScripts,
       /** The checks that test a service but that --manage-services does not replace, each with the reason. */
-      staying: staying.filter((check) => !gone.has(keyOf(check))),
+      staying: staying.filter((check) => !gone.has(trackedObjectKey(check))),
       waitingFor,
-      pings: pings.map(onAllNodes),
+      pings: pings.map(mergeVariants),
       /**
        * The keys (`script NAME` or `process NAME`) of the checks that a service or a ping agent replaces completely.
        */
@@ -448,13 +467,25 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   };
 }
 
+/** Returns a function that finds the IDs of the resource groups in which a check has one of the given roles. */
+function indexGroupsByCheckRole(asked: readonly AskedService[]) {
+  const askedBy = groupedBy(asked, trackedObjectKey);
+  return (check: string, ...becoming: readonly AskedService['becomes'][]) =>
+    new Set(
+      askedBy.get(check)?.flatMap((object) => (becoming.includes(object.becomes) ? [object.group.id] : [])),
+    );
+}
+
 /**
  * True if a notify script may stop the service that a check tests. The checked process may belong to a unit with a
  * different name, so any stop command counts unless it is clearly for another service.
  */
-function mayBeStopped({ tracked, idiom }: Asking, replaced: ReadonlySet<NotifyScript>): boolean {
+function mayBeStoppedByNotifyScript(
+  { tracked, idiom }: AnalysedCheck,
+  replaced: ReadonlySet<NotifyScript>,
+): boolean {
   return tracked
-    .flatMap(({ group }) => scriptsOf(group))
+    .flatMap(({ group }) => listNotifyScripts(group))
     .some(
       ({ script, call }) => call?.verb === 'stop' && !replaced.has(script) && !asksForOther(idiom, call.unit),
     );
@@ -462,13 +493,13 @@ function mayBeStopped({ tracked, idiom }: Asking, replaced: ReadonlySet<NotifySc
 
 /** Returns the services that a check tests, among those that replace notify scripts. */
 function findStoppedServices(
-  check: Asking,
+  check: AnalysedCheck,
   notified: readonly PlacedService[],
   stopped: readonly StoppedCheck[],
 ): FoundService[] {
   return notified.flatMap((service) =>
     service.units.flatMap((unit) => {
-      const answers = answersOf(check, unit, stopped);
+      const answers = classifyCheckOfUnit(check, unit, stopped);
       return answers.size > 0 ? [{ service, unit, isGuess: answers.has('also') }] : [];
     }),
   );
@@ -478,7 +509,7 @@ function findStoppedServices(
  * Returns whether a check tests only this unit (`only`) or more than this unit (`also`), collected over all nodes. The
  * unit is one that notify scripts stop. Mere guesses are left out.
  */
-function answersOf(check: Asking, unit: string, stopped: readonly StoppedCheck[]) {
+function classifyCheckOfUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !asksForOther(check.idiom, unit)) return new Set<Answer>(['only']);
   const own = stopped.filter(
     ({ kind, name, stop }) => kind === check.kind && name === check.name && stop.unit === unit,
@@ -490,10 +521,15 @@ function answersOf(check: Asking, unit: string, stopped: readonly StoppedCheck[]
  * True if making the unit a group member could cause a deadlock. The check would stay and ban every node until the unit
  * runs, but the unit would start only after the VIPs.
  */
-function mayWait(check: Asking, unit: string, id: string, stopped: readonly StoppedCheck[]): boolean {
+function mayDeadlockWithUnit(
+  check: AnalysedCheck,
+  unit: string,
+  id: string,
+  stopped: readonly StoppedCheck[],
+): boolean {
   const effects = check.tracked.find(({ group }) => group.id === id)?.effects ?? [];
   if (!effects.some(({ weight }) => weight === 0) || asksForOther(check.idiom, unit)) return false;
-  const answers = answersOf(check, unit, stopped);
+  const answers = classifyCheckOfUnit(check, unit, stopped);
   return !answers.has('only') || answers.has('also') || effects.some(({ reverse }) => reverse);
 }
 
@@ -501,7 +537,7 @@ function mayWait(check: Asking, unit: string, id: string, stopped: readonly Stop
  * Merges the variants of a ping check into one agent for all nodes, even if their intervals differ. pcs refuses two
  * ping agents that set the same attribute.
  */
-function onAllNodes({ check, nodes, definitions: directives }: Asking): Asking['check'] {
+function mergeVariants({ check, nodes, definitions: directives }: AnalysedCheck): AnalysedCheck['check'] {
   return {
     ...check,
     variants: check.variants.slice(0, 1).map((variant) => ({ ...variant, nodes, directives })),
@@ -513,9 +549,11 @@ function onAllNodes({ check, nodes, definitions: directives }: Asking): Asking['
  */
 export function findCheckOffers(found: Checks, surroundings: Surroundings): CheckOffer[] {
   const { asked, gone } = settleServices(found, surroundings, new ElementIds()).services;
-  const replaced = new Set(asked.filter(({ service }) => service.found).map(keyOf));
-  const becoming = askingChecks(found, surroundings).filter(
-    (check) => gone.has(keyOf(check)) && (replaced.has(keyOf(check)) || check.idiom?.kind === 'ping'),
+  const replaced = new Set(asked.filter(({ service }) => service.found).map(trackedObjectKey));
+  const becoming = analyseChecks(found, surroundings).filter(
+    (check) =>
+      gone.has(trackedObjectKey(check)) &&
+      (replaced.has(trackedObjectKey(check)) || check.idiom?.kind === 'ping'),
   );
   return becoming.flatMap(({ check, idiom }) =>
     check.variants.flatMap(({ id }) => {

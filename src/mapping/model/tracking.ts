@@ -85,9 +85,13 @@ function readTracking(group: FailoverGroup) {
   const members = membersOf(group);
   const syncGroups = new Map(group.syncGroups.map(({ node, configured }) => [node, configured]));
   const entries = members.flatMap(({ node, configured }) =>
-    entriesOf(configured).map((entry) => ({
-      effect: { ...entry, node, isOwn: entry.kind === 'interface' && entry.name === ownLink(configured) },
-      why: whyDropped(entry, configured, syncGroups.get(node)),
+    listTrackEntries(configured).map((entry) => ({
+      effect: {
+        ...entry,
+        node,
+        isOwn: entry.kind === 'interface' && entry.name === findOwnTrackedInterface(configured),
+      },
+      why: findReasonToIgnoreEntry(entry, configured, syncGroups.get(node)),
     })),
   );
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
@@ -97,31 +101,36 @@ function readTracking(group: FailoverGroup) {
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
   const shared = group.syncGroups.flatMap(({ node, configured }) =>
-    entriesOf(configured).map((entry) => ({ ...entry, node, ...(owners.has(node) && { weight: 0 }) })),
+    listTrackEntries(configured).map((entry) => ({ ...entry, node, ...(owners.has(node) && { weight: 0 }) })),
   );
-  const links = watchedLinks(group);
-  const isLink = new Set(links.map(objectOf));
-  const effects = eachOnce([...own, ...shared]);
-  const counted = new Set(effects.map(objectOf));
+  const links = listImplicitlyTrackedLinks(group);
+  const isLink = new Set(links.map(objectOnNodeKey));
+  const effects = mergeDuplicateEffects([...own, ...shared]);
+  const counted = new Set(effects.map(objectOnNodeKey));
   return {
     /** The effects of all tracking entries that Keepalived uses. */
     effects,
     /** The interfaces whose failure puts an instance of the group into FAULT even without a track_interface entry. */
     links,
     /** Everything that an agent must monitor: the interfaces in `links` and the objects of the other effects. */
-    watched: [...links, ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(objectOf(effect)))],
+    watched: [
+      ...links,
+      ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(objectOnNodeKey(effect))),
+    ],
     /**
      * The entries that Keepalived ignores, each with the reason. `isCounted` is true if the object still counts through
      * another entry, such as one of the sync group.
      */
     dropped: entries.flatMap(({ effect, why }) =>
-      why ? effect.from.map((from) => ({ from, ...why, isCounted: counted.has(objectOf(effect)) })) : [],
+      why
+        ? effect.from.map((from) => ({ from, ...why, isCounted: counted.has(objectOnNodeKey(effect)) }))
+        : [],
     ),
     /**
      * The weighted entries that only some members of a sync group have. In Keepalived, such an entry alone does not
      * move the group.
      */
-    partial: partialEntries(group, own, [...links, ...shared]),
+    partial: findEntriesOfSomeMembers(group, own, [...links, ...shared]),
   };
 }
 
@@ -131,7 +140,11 @@ function readTracking(group: FailoverGroup) {
  * Its weights for interfaces and processes still apply, although Keepalived 2.2.7 logs that it ignores those of
  * interfaces (measured).
  */
-function whyDropped({ kind, weight }: ObjectEntry, { priority }: VrrpInstance, sync: SyncGroup | undefined) {
+function findReasonToIgnoreEntry(
+  { kind, weight }: ObjectEntry,
+  { priority }: VrrpInstance,
+  sync: SyncGroup | undefined,
+) {
   if (weight === 0) return undefined;
   if (priority.value === ownerPriority)
     return { reason: 'With priority 255 (address owner), weights have no effect.', isSyncWeight: false };
@@ -146,14 +159,14 @@ export function trackedByInstance(
   sync: SyncGroup | undefined,
 ): Pick<TrackLists, 'trackScripts' | 'trackInterfaces'> {
   const left = (kind: TrackedKind) =>
-    entriesOf(instance)
-      .filter((entry) => entry.kind === kind && !whyDropped(entry, instance, sync))
+    listTrackEntries(instance)
+      .filter((entry) => entry.kind === kind && !findReasonToIgnoreEntry(entry, instance, sync))
       .map((entry): TrackEntry => ({ ...entry, from: entry.from[0] }));
   return { trackScripts: left('script'), trackInterfaces: left('interface') };
 }
 
 /** Returns the interface that Keepalived monitors as the instance's own, or undefined with dont_track_primary. */
-function ownLink({ tracksOwnInterface, interface: own }: VrrpInstance): string | undefined {
+function findOwnTrackedInterface({ tracksOwnInterface, interface: own }: VrrpInstance): string | undefined {
   return tracksOwnInterface.value ? own.value : undefined;
 }
 
@@ -161,9 +174,12 @@ function ownLink({ tracksOwnInterface, interface: own }: VrrpInstance): string |
  * Returns the interfaces that Keepalived monitors implicitly: each instance's own, and those of its VIPs without
  * no_track.
  */
-function watchedLinks(group: FailoverGroup): TrackEffect[] {
+function listImplicitlyTrackedLinks(group: FailoverGroup): TrackEffect[] {
   const links = membersOf(group).flatMap(({ node, configured }) => {
-    const own = { name: ownLink(configured), from: configured.interface.from ?? configured.directive };
+    const own = {
+      name: findOwnTrackedInterface(configured),
+      from: configured.interface.from ?? configured.directive,
+    };
     const byName = groupedBy([own, ...dependedLinks(configured)], ({ name }) => name);
     return [...byName.values()].flatMap(([{ name, from }]) =>
       // The loopback interface never loses its link.
@@ -172,7 +188,7 @@ function watchedLinks(group: FailoverGroup): TrackEffect[] {
         : [{ kind: 'interface' as const, name, node, weight: 0, reverse: false, from: [from] }],
     );
   });
-  return eachOnce(links);
+  return mergeDuplicateEffects(links);
 }
 
 export const partialExample =
@@ -182,20 +198,20 @@ export const partialExample =
  * Finds the weighted entries that only some members of a sync group have.
  * @param others the effects that apply to all members
  */
-function partialEntries(
+function findEntriesOfSomeMembers(
   group: FailoverGroup,
   own: readonly TrackEffect[],
   others: readonly TrackEffect[],
 ): ReadonlySet<BoundDirective> {
   const members = groupedBy(membersOf(group), ({ node }) => node);
-  const sameness = (effect: TrackEffect) => `${objectOf(effect)} ${effect.weight} ${effect.reverse}`;
-  const counts = groupedBy([...own, ...others], sameness);
+  const effectKey = (effect: TrackEffect) => `${objectOnNodeKey(effect)} ${effect.weight} ${effect.reverse}`;
+  const counts = groupedBy([...own, ...others], effectKey);
   // An object that is also tracked with weight 0 moves all members when it fails, so its weighted entries do not
   // matter.
-  const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(objectOf));
+  const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(objectOnNodeKey));
   const partial = own.filter((effect) => {
-    const alike = counts.get(sameness(effect))?.length ?? 0;
-    return !hard.has(objectOf(effect)) && alike < (members.get(effect.node)?.length ?? 0);
+    const alike = counts.get(effectKey(effect))?.length ?? 0;
+    return !hard.has(objectOnNodeKey(effect)) && alike < (members.get(effect.node)?.length ?? 0);
   });
   return new Set(partial.flatMap(({ from }) => from));
 }
@@ -209,8 +225,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
   readonly from: readonly [BoundDirective, ...BoundDirective[]];
 };
 
-function entriesOf(source: TrackLists): ObjectEntry[] {
-  const ofKind = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
+function listTrackEntries(source: TrackLists): ObjectEntry[] {
+  const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupedBy(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
       // The weights of several lines for one object add up. Their signs are ignored, because only the difference
       // between up and down matters.
@@ -222,11 +238,11 @@ function entriesOf(source: TrackLists): ObjectEntry[] {
       return { ...(others.at(-1) ?? first), kind, weight, from };
     });
   return [
-    ...ofKind('script', source.trackScripts),
-    ...ofKind('interface', source.trackInterfaces),
-    ...ofKind('file', source.trackFiles),
-    ...ofKind('process', source.trackProcesses),
-    ...ofKind('bfd', source.trackBfds),
+    ...mergeEntriesByName('script', source.trackScripts),
+    ...mergeEntriesByName('interface', source.trackInterfaces),
+    ...mergeEntriesByName('file', source.trackFiles),
+    ...mergeEntriesByName('process', source.trackProcesses),
+    ...mergeEntriesByName('bfd', source.trackBfds),
   ];
 }
 
@@ -234,15 +250,15 @@ function entriesOf(source: TrackLists): ObjectEntry[] {
  * Merges the effects of an object that several members of a group track on the same node. If any member tracks it with
  * weight 0, the merged effect has weight 0.
  */
-function eachOnce(effects: readonly TrackEffect[]): TrackEffect[] {
-  return [...groupedBy(effects, objectOf).values()].map((same) => ({
+function mergeDuplicateEffects(effects: readonly TrackEffect[]): TrackEffect[] {
+  return [...groupedBy(effects, objectOnNodeKey).values()].map((same) => ({
     ...(same.find(({ weight }) => weight === 0) ?? same[0]),
     from: same.flatMap(({ from }) => from),
   }));
 }
 
 /** Returns a key that identifies the tracked object on its node. */
-function objectOf({ kind, node, name }: TrackEffect): string {
+function objectOnNodeKey({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 
@@ -254,7 +270,7 @@ export function checkKeyOf({ kind, name, weight, reverse }: TrackEffect): string
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
 }
 
-export function configuredNodes({ source }: MovingGroup): ReadonlySet<string> {
+export function listConfiguredNodes({ source }: MovingGroup): ReadonlySet<string> {
   return new Set(membersOf(source).map(({ node }) => node));
 }
 
@@ -262,7 +278,7 @@ export function configuredNodes({ source }: MovingGroup): ReadonlySet<string> {
  * Decides which location rules the effects of one object need: a single rule if the effect is the same on all nodes, or
  * else one rule per node.
  */
-export function rulesPerNode(
+export function splitRulesByNode(
   nodes: ReadonlySet<string>,
   effects: readonly TrackEffect[],
 ): { readonly effect: TrackEffect; readonly node?: string }[] {
@@ -279,7 +295,7 @@ export function rulesPerNode(
  * Converts a Keepalived weight to a score, and returns the state of the tracked object in which the score applies.
  * While the state is unknown, the weight has no effect.
  */
-export function conditionOf({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
+export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
   readonly score: LocationRule['score'];
   readonly when: 'up' | 'down';
 } {
@@ -302,7 +318,7 @@ export function computeWeightRange(effects: readonly TrackEffect[], node: string
     reach: 0,
   };
   for (const effect of effects) {
-    const { score, when } = conditionOf(effect);
+    const { score, when } = convertWeightToScore(effect);
     if (effect.node !== node || score === '-INFINITY') continue;
     const state = effect.isNeverUp ? 'down' : effect.isOwn ? 'up' : undefined;
     const constant = when === state ? score : 0;

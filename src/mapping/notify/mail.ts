@@ -20,7 +20,7 @@ import {
 } from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { type NotifyOwner, notifyOwners } from '../model/notify-owners.ts';
+import { listNotifyOwners, type NotifyOwner } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 
@@ -30,7 +30,7 @@ type MailRecipient = ReturnType<typeof recipientsOf>[number];
  * Returns the global lines that configure the mail of a node, including each recipient line and the lines with the
  * `further` keywords.
  */
-function mailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
+function findMailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
   return [...walkBound(findGlobalLines(sender, ...keywords))].filter(({ verdict }) => !verdict);
 }
@@ -43,7 +43,7 @@ function recipientsOf(sender: NodeConfiguration) {
     children.filter(({ kind, verdict }) => kind === 'entry' && !verdict),
   );
   return entries.flatMap((from) =>
-    from.directive.words.map(({ value }) => ({ address: value, from, problem: problemOf(value) })),
+    from.directive.words.map(({ value }) => ({ address: value, from, problem: findRecipientProblem(value) })),
   );
 }
 
@@ -59,15 +59,15 @@ const settings = [
 ] as const;
 
 /** Returns the arguments of a global mail setting. If the keyword appears several times, the last line wins. */
-function lastWords(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
+function readLastSetting(sender: NodeConfiguration, keyword: string, count: number): readonly string[] {
   const line = findGlobalLines(sender, keyword).at(-1);
   return line ? (count === 0 ? ['true'] : argumentsOf(line).slice(0, count)) : [];
 }
 
 /** The mail settings of all nodes, merged into one alert. It has common values, and overrides for nodes that differ. */
-type MailAcrossNodes = ReturnType<typeof mailAcrossNodes>;
+type MailAcrossNodes = ReturnType<typeof mergeMailSettings>;
 
-function mailAcrossNodes(
+function mergeMailSettings(
   { nodes, configurations }: FailoverCluster,
   sending: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
@@ -80,7 +80,7 @@ function mailAcrossNodes(
   const all = sending.flatMap(recipientsOf).filter(({ address }) => !seen.has(address) && seen.add(address));
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
-    const wordsOf = (sender: NodeConfiguration) => lastWords(sender, keyword, count);
+    const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
     // A node whose name is assumed can only use the common settings, so the first such node provides them.
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
@@ -94,11 +94,11 @@ function mailAcrossNodes(
     };
   });
   const routerIds = sending.flatMap((sender) => {
-    const [id] = lastWords(sender, 'router_id', 1);
+    const [id] = readLastSetting(sender, 'router_id', 1);
     return id === undefined || id === sender.node || !isNamed(sender) ? [] : [sender.node, id];
   });
   /** Returns the recipients that only other nodes have, and that must get no mail from this node. */
-  const excluded = (sender: NodeConfiguration) => {
+  const findRecipientsOfOtherNodes = (sender: NodeConfiguration) => {
     const written = new Set(recipientsOf(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
@@ -124,7 +124,9 @@ function mailAcrossNodes(
       spared: joinArguments(
         sending
           .filter(isNamed)
-          .flatMap((sender) => excluded(sender).flatMap((address) => [sender.node, address])),
+          .flatMap((sender) =>
+            findRecipientsOfOtherNodes(sender).flatMap((address) => [sender.node, address]),
+          ),
       ),
       silent: joinArguments(silent),
     } as Record<string, string>,
@@ -133,7 +135,7 @@ function mailAcrossNodes(
       ...shaped.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalLines(sender, 'router_id')),
       ...unnamed.flatMap((sender) =>
-        excluded(sender).length > 0 ? findGlobalLines(sender, 'notification_email') : [],
+        findRecipientsOfOtherNodes(sender).length > 0 ? findGlobalLines(sender, 'notification_email') : [],
       ),
     ],
   };
@@ -144,7 +146,7 @@ function mailAcrossNodes(
  * Pacemaker's tools change some other characters (see isCarried). They preserve a form like `Ops <ops@example.com>`,
  * but the alert passes each recipient to the mail server as a plain address.
  */
-function problemOf(address: string): string | undefined {
+function findRecipientProblem(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
   if (address.includes("'")) return 'pcs cannot handle an apostrophe';
   if (!isCarried(address)) return 'Pacemaker’s tools would change it';
@@ -167,15 +169,15 @@ export const mail: Rule<PlacementContext> = {
   apply(context) {
     const { cluster, groups } = context;
     // Without a recipient Keepalived sends no mail either.
-    const sends = (configuration: NodeConfiguration) =>
-      asking(configuration).length > 0 && recipientsOf(configuration).length > 0;
-    const sending = cluster.configurations.filter(sends);
+    const isSendingMail = (configuration: NodeConfiguration) =>
+      listOwnersWithSmtpAlert(configuration).length > 0 && recipientsOf(configuration).length > 0;
+    const sending = cluster.configurations.filter(isSendingMail);
     // The alert recognises a failover by the start and stop of the VIPs, so it can only report groups that have VIPs.
     const owners = groups
       .filter(({ addresses }) => addresses.length > 0)
-      .flatMap(notifyOwners)
+      .flatMap(listNotifyOwners)
       .filter(({ members }) => members.some(({ configured }) => configured.smtpAlert.value));
-    const mails = mailAcrossNodes(cluster, sending, owners);
+    const mails = mergeMailSettings(cluster, sending, owners);
     const isSent = owners.length > 0 && mails.recipients.length > 0;
     const followed = new Set(
       owners.flatMap(({ members }) => members.map(({ configured }) => configured.directive)),
@@ -183,14 +185,14 @@ export const mail: Rule<PlacementContext> = {
     return {
       ...(isSent && { alerts: [buildAlert(context, owners, sending, mails)], files: [alertFile] }),
       outcomes: cluster.configurations.flatMap((configuration) =>
-        sends(configuration)
+        isSendingMail(configuration)
           ? assignSentMailOutcomes(configuration, mails, followed)
-          : unusedSettings(configuration),
+          : assignUnusedMailOutcomes(configuration),
       ),
       diagnostics: [
-        ...mails.unwritable.map(cannotBeKept),
-        ...sending.flatMap((configuration) => withoutGroup(configuration, followed)),
-        ...(isSent ? mails.lost.map(differsUnnamed) : []),
+        ...mails.unwritable.map(reportUnusableRecipient),
+        ...sending.flatMap((configuration) => reportMailWithoutGroup(configuration, followed)),
+        ...(isSent ? mails.lost.map(reportLostMailSetting) : []),
       ],
     };
   },
@@ -213,7 +215,7 @@ function buildAlert(
         owner,
       ]),
     ),
-    faults: joinArguments(faultWords(owners, constraints)),
+    faults: joinArguments(encodeFaultRules(owners, constraints)),
     ...ofNodes,
   };
   return {
@@ -222,13 +224,16 @@ function buildAlert(
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
     recipients: recipients.map(({ address }) => ({ id: ids.take('mail-recipient'), value: address })),
     origin: createOrigin(name, 'approximate', 'sends mail when a group starts or stops on a node', [
-      ...configurations.flatMap(alertLines).filter(isOn),
+      ...configurations.flatMap(findSmtpAlertLines).filter(isTurnedOn),
       ...recipients.map(({ from }) => from),
     ]),
   };
 }
 
-function faultWords(owners: readonly NotifyOwner[], constraints: PlacementContext['constraints']): string[] {
+function encodeFaultRules(
+  owners: readonly NotifyOwner[],
+  constraints: PlacementContext['constraints'],
+): string[] {
   return [...new Set(owners.map(({ group }) => group))].flatMap(({ id, addresses }) =>
     constraints.flatMap((rule) =>
       rule.resource === id && rule.kind === 'rule' && rule.score === '-INFINITY' && rule.node === undefined
@@ -239,7 +244,7 @@ function faultWords(owners: readonly NotifyOwner[], constraints: PlacementContex
 }
 
 /** Returns every `smtp_alert` line of a node, whether it turns mail on or off. */
-function alertLines(configuration: NodeConfiguration): BoundDirective[] {
+function findSmtpAlertLines(configuration: NodeConfiguration): BoundDirective[] {
   const { instances, syncGroups } = configuration;
   return [
     ...findGlobalLines(configuration, 'smtp_alert', 'smtp_alert_vrrp'),
@@ -248,7 +253,7 @@ function alertLines(configuration: NodeConfiguration): BoundDirective[] {
 }
 
 /** Returns the instances and sync groups that have smtp_alert turned on, by their own line or by global_defs. */
-function asking({ instances, syncGroups }: NodeConfiguration) {
+function listOwnersWithSmtpAlert({ instances, syncGroups }: NodeConfiguration) {
   return [...instances, ...syncGroups].filter(({ smtpAlert }) => smtpAlert.value);
 }
 
@@ -286,7 +291,7 @@ function assignSentMailOutcomes(
       .flatMap(({ directive }) => childrenNamed(directive, 'smtp_alert')),
   );
   const recipients = recipientsOf(configuration);
-  const nothing = !asking(configuration).some(({ directive }) => followed.has(directive))
+  const nothing = !listOwnersWithSmtpAlert(configuration).some(({ directive }) => followed.has(directive))
     ? noGroup
     : recipients.some(({ problem }) => problem === undefined)
       ? undefined
@@ -298,21 +303,21 @@ function assignSentMailOutcomes(
     wayOut: defaultWorkaroundOf(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
-    ...alertLines(configuration).flatMap((line) =>
-      isOn(line)
+    ...findSmtpAlertLines(configuration).flatMap((line) =>
+      isTurnedOn(line)
         ? attachOutcome([line], nothing ?? (unfollowed.has(line) ? noGroup : atMoves))
-        : noneSent(line),
+        : assignMailOffOutcome(line),
     ),
-    ...mailLines(configuration, 'router_id').flatMap((line) =>
-      attachOutcome([line], nothing ?? settingOutcome(line, recipients, lost)),
+    ...findMailLines(configuration, 'router_id').flatMap((line) =>
+      attachOutcome([line], nothing ?? chooseMailSettingOutcome(line, recipients, lost)),
     ),
   ];
 }
 
-const noneSent = (line: BoundDirective) =>
+const assignMailOffOutcome = (line: BoundDirective) =>
   assignOutcome([line], 'not-needed', 'This line turns mail off, and the cluster sends none either.');
 
-function settingOutcome(
+function chooseMailSettingOutcome(
   line: BoundDirective,
   recipients: readonly MailRecipient[],
   lost: readonly BoundDirective[],
@@ -342,31 +347,36 @@ function settingOutcome(
 }
 
 /** Marks the mail settings of a node as not needed, because none of its instances sends mail. */
-function unusedSettings(configuration: NodeConfiguration): RuleOutcome[] {
+function assignUnusedMailOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks
     ? ' If Keepalived stays as the health checker of the real servers, it still uses these settings for mail about them.'
     : '';
-  const asked = alertLines(configuration);
+  const asked = findSmtpAlertLines(configuration);
   const reason =
-    asking(configuration).length > 0
+    listOwnersWithSmtpAlert(configuration).length > 0
       ? 'Keepalived sent no mail about the VIPs, because notification_email has no recipient.'
-      : asked.some(isOn)
+      : asked.some(isTurnedOn)
         ? 'Every instance has smtp_alert off, so Keepalived sent no mail about the VIPs.'
         : 'No instance has smtp_alert, so Keepalived sent no mail about the VIPs.';
   return [
-    ...assignOutcome(mailLines(configuration), 'not-needed', `${reason}${rest}`),
-    ...asked.flatMap((line) => (isOn(line) ? assignOutcome([line], 'not-needed', reason) : noneSent(line))),
+    ...assignOutcome(findMailLines(configuration), 'not-needed', `${reason}${rest}`),
+    ...asked.flatMap((line) =>
+      isTurnedOn(line) ? assignOutcome([line], 'not-needed', reason) : assignMailOffOutcome(line),
+    ),
   ];
 }
 
-function isOn(line: BoundDirective): boolean {
+function isTurnedOn(line: BoundDirective): boolean {
   const reading = readBoolean(line);
   return 'value' in reading && reading.value;
 }
 
-function withoutGroup(configuration: NodeConfiguration, followed: ReadonlySet<BoundDirective>): Diagnostic[] {
-  return asking(configuration)
+function reportMailWithoutGroup(
+  configuration: NodeConfiguration,
+  followed: ReadonlySet<BoundDirective>,
+): Diagnostic[] {
+  return listOwnersWithSmtpAlert(configuration)
     .filter(({ directive }) => !followed.has(directive))
     .map(({ name: owner, directive }) =>
       report(pacemakerFindings.mailWithoutGroup, {
@@ -379,7 +389,7 @@ function withoutGroup(configuration: NodeConfiguration, followed: ReadonlySet<Bo
     );
 }
 
-function differsUnnamed({ directive }: BoundDirective): Diagnostic {
+function reportLostMailSetting({ directive }: BoundDirective): Diagnostic {
   return report(pacemakerFindings.mailDiffersUnnamed, {
     summary: `'${directive.words[0].value}' of this node is not kept`,
     detail: 'The alert cannot identify this node, because its name is assumed.',
@@ -388,7 +398,7 @@ function differsUnnamed({ directive }: BoundDirective): Diagnostic {
   });
 }
 
-function cannotBeKept({ address, from, problem }: MailRecipient): Diagnostic {
+function reportUnusableRecipient({ address, from, problem }: MailRecipient): Diagnostic {
   return report(pacemakerFindings.recipientCannotBeKept, {
     summary: `'${address}' gets no mail`,
     detail: `The alert cannot use this recipient: ${problem}.`,

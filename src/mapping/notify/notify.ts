@@ -20,19 +20,19 @@ import {
 import { pacemakerFindings } from '../findings.ts';
 import { hasFifo, isEventSupported, type MovingGroup } from '../model/moving-group.ts';
 import {
-  accountWords,
+  buildNotifyParameters,
   fifosOf,
   findOwnersToNotify,
+  listNotifyOwners,
   type NotifyMember,
   type NotifyOwner,
-  notifyOwners,
-  notifyParameters,
+  toAccountWords,
 } from '../model/notify-owners.ts';
 import type { PlacementContext, Rule, RuleContext } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
 import { cloudReason, findCloudCall, reportCloudCalls } from './cloud-addresses.ts';
-import { watchServices } from './services-for-notify.ts';
+import { buildServiceRulesForNotify } from './services-for-notify.ts';
 
 const name = 'notify';
 
@@ -44,26 +44,26 @@ export const notify: Rule<PlacementContext> = {
     const owners = findOwnersToNotify(context.cluster, context.groups, context.services.replaced);
     const moving = new Set(context.groups.map(({ source }) => source));
     return [
-      ...owners.map((owner) => buildNotify(owner, context)),
+      ...owners.map((owner) => buildNotifyResources(owner, context)),
       ...owners.flatMap((owner) => reportCloudCalls(owner, context.options.companion)),
-      { outcomes: unusedDeletions(owners, context) },
-      ...context.cluster.groups.filter((group) => !moving.has(group)).map(notCarriedOver),
+      { outcomes: assignUnusedDeletedOutcomes(owners, context) },
+      ...context.cluster.groups.filter((group) => !moving.has(group)).map(reportScriptsWithoutGroup),
     ];
   },
 };
 
-function buildNotify(owner: NotifyOwner, context: PlacementContext): Contribution {
+function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Contribution {
   const { cluster, ids, options, constraints } = context;
   const id = ids.take(`notify-${owner.name}`);
   const member = ids.take(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
-  const watched = watchServices(owner.group, id, context.services);
+  const watched = buildServiceRulesForNotify(owner.group, id, context.services);
   const kind = owner.type === 'GROUP' ? 'sync group' : 'instance';
   const scripts = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:notify',
-    attributes: notifyParameters(owner, cluster, constraints, watched.ruleWords),
+    attributes: buildNotifyParameters(owner, cluster, constraints, watched.ruleWords),
     operations: createFailureIgnoringOperations('5s'),
     origin: createOrigin(name, 'equivalent', `runs the notify scripts of ${kind} ${owner.name}`, lines),
   });
@@ -98,10 +98,14 @@ function assignScriptOutcomes(
       const { event, from } = script;
       const isCloud = findCloudCall(script, companion) !== undefined;
       const kind = isCloud || event === 'fault' ? 'approximate' : 'equivalent';
-      const reason = `${id} runs this script ${whens[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
+      const reason = `${id} runs this script ${eventDescriptions[event]}.${isCloud ? ` ${cloudReason}` : ''}`;
       return assignOutcome([from], kind, reason, isCloud ? cloudWayOut : failedAddresses);
     }),
-    ...assignOutcome([bareDeleted(configured)], 'equivalent', `${id} reports DELETED ${whens.deleted}.`),
+    ...assignOutcome(
+      [findNotifyDeletedWithoutCommand(configured)],
+      'equivalent',
+      `${id} reports DELETED ${eventDescriptions.deleted}.`,
+    ),
   ]);
 }
 
@@ -109,11 +113,13 @@ function assignScriptOutcomes(
  * Marks `notify_deleted` lines without a command as not needed if their instance has neither a script nor a FIFO to
  * notify.
  */
-function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext): RuleOutcome[] {
+function assignUnusedDeletedOutcomes(told: readonly NotifyOwner[], { groups }: RuleContext): RuleOutcome[] {
   const used = new Set(told.flatMap(({ members }) => members.map(({ configured }) => configured.directive)));
-  const members = groups.flatMap(notifyOwners).flatMap(({ members }) => members);
+  const members = groups.flatMap(listNotifyOwners).flatMap(({ members }) => members);
   return assignOutcome(
-    members.flatMap(({ configured }) => (used.has(configured.directive) ? [] : bareDeleted(configured))),
+    members.flatMap(({ configured }) =>
+      used.has(configured.directive) ? [] : findNotifyDeletedWithoutCommand(configured),
+    ),
     'not-needed',
     'This line made Keepalived report DELETED instead of FAULT when a reload had removed the instance. There is no script or FIFO to notify.',
   );
@@ -123,7 +129,7 @@ function unusedDeletions(told: readonly NotifyOwner[], { groups }: RuleContext):
  * Returns the `notify_deleted` line of an instance if it has no command. Such a line still makes Keepalived report
  * DELETED instead of FAULT.
  */
-function bareDeleted({ instance }: NotifyMember): BoundDirective | undefined {
+function findNotifyDeletedWithoutCommand({ instance }: NotifyMember): BoundDirective | undefined {
   const hasCommand = instance?.notifyScripts.some(({ event }) => event === 'deleted');
   return hasCommand ? undefined : instance?.notifiesDeleted.from;
 }
@@ -132,7 +138,7 @@ const cloudWayOut = 'A manual step describes what to do.';
 const failedAddresses =
   'No action is needed unless you want a notification when only a VIP fails. In that case, create an alert, which is notified of every failed monitor: `pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 
-const whens: Record<NotifyScript['event'], string> = {
+const eventDescriptions: Record<NotifyScript['event'], string> = {
   master: 'on the node where the resource group has started, after the VIPs are up',
   backup:
     'on the node where the resource group has stopped, after the VIPs are removed, and on a node where the cluster starts',
@@ -149,7 +155,7 @@ const whens: Record<NotifyScript['event'], string> = {
  * Reports the notify scripts of an instance whose VIPs all belong to other resource groups. The cluster cannot run
  * these scripts, because the instance has no resource group.
  */
-function notCarriedOver(group: FailoverGroup): Contribution {
+function reportScriptsWithoutGroup(group: FailoverGroup): Contribution {
   const instances = configuredIn(group);
   const configured = [...instances, ...group.syncGroups.map((syncGroup) => syncGroup.configured)];
   const lines = configured.flatMap(({ notifyScripts }) =>
@@ -183,26 +189,26 @@ export const notifyFifo: Rule = {
   sentence: 'a FIFO for state changes, and the script that reads it, become a cloned agent',
   apply(context) {
     const { configurations } = context.cluster;
-    const fifos = configurations.flatMap(configuredFifos);
+    const fifos = configurations.flatMap(listConfiguredFifos);
     // Nodes that configure a FIFO in the same way share one agent.
     const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildFifo(variant, context)),
-      { outcomes: configurations.flatMap(assignOtherOutcomes) },
+      { outcomes: configurations.flatMap(assignRemainingFifoOutcomes) },
       ...context.emptied.map((group) => reportUnwrittenStates(group, context)),
     ];
   },
 };
 
-type ConfiguredFifo = ReturnType<typeof configuredFifos>[number];
+type ConfiguredFifo = ReturnType<typeof listConfiguredFifos>[number];
 
-function configuredFifos(configuration: NodeConfiguration) {
+function listConfiguredFifos(configuration: NodeConfiguration) {
   return fifosOf(configuration).map(({ path, user, script }, index) => {
     const attributes = {
       path: joinArguments([path]),
-      owner: joinArguments(accountWords(user)),
+      owner: joinArguments(toAccountWords(user)),
       script: joinArguments(script?.argv ?? []),
-      script_user: joinArguments(accountWords(script?.user)),
+      script_user: joinArguments(toAccountWords(script?.user)),
       umask: (script && formatUmask(configuration)) ?? '',
     };
     const given = Object.entries(attributes).filter(([, value]) => value !== '');
@@ -253,21 +259,21 @@ function describeReaderStep(path: string, lines: readonly BoundDirective[]): Man
 }
 
 /** Returns all lines that configure the FIFOs of a node. */
-function linesOf(configuration: NodeConfiguration) {
+function findFifoLines(configuration: NodeConfiguration) {
   const keywords = ['notify_fifo', 'notify_fifo_script', 'vrrp_notify_fifo', 'vrrp_notify_fifo_script'];
   return findGlobalLines(configuration, ...keywords);
 }
 
 /** Assigns outcomes to the `notify_priority_changes` lines, and to FIFO scripts that have no FIFO. */
-function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
+function assignRemainingFifoOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const keywords = ['vrrp_notify_priority_changes', 'notify_priority_changes'];
   const owners = [...configuration.instances, ...configuration.syncGroups];
   const changes = [
     ...findGlobalLines(configuration, ...keywords),
     ...owners.flatMap(({ directive }) => childrenNamed(directive, ...keywords)),
   ];
-  const used = new Set(configuredFifos(configuration).flatMap(({ lines }) => lines));
-  const unused = linesOf(configuration).filter((line) => !used.has(line));
+  const used = new Set(listConfiguredFifos(configuration).flatMap(({ lines }) => lines));
+  const unused = findFifoLines(configuration).filter((line) => !used.has(line));
   return [
     ...assignOutcome(unused, 'not-needed', 'Without a FIFO, Keepalived never started the script.'),
     ...(hasFifo(configuration)
@@ -276,11 +282,7 @@ function assignOtherOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
           'equivalent',
           'The notify agent of the instance writes a line to the FIFO within five seconds of a priority change.',
         )
-      : assignOutcome(
-          changes,
-          'not-needed',
-          'There is no FIFO to write priority changes to.',
-        )),
+      : assignOutcome(changes, 'not-needed', 'There is no FIFO to write priority changes to.')),
   ];
 }
 

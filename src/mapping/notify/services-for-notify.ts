@@ -10,7 +10,7 @@ import { createOptionalStartOrder } from '../ordering.ts';
  * the cloned services that replace the group's checks.
  * @param notifier the resource ID of the cloned notify agent
  */
-export function watchServices(
+export function buildServiceRulesForNotify(
   group: MovingGroup,
   notifier: string,
   { asked }: SettledServices,
@@ -18,7 +18,7 @@ export function watchServices(
   const replaced = asked.filter((check) => check.group === group && check.becomes === 'needed-by');
   const services = [...groupedBy(replaced, ({ service }) => service.name.value)];
   return {
-    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...stateAndScore(check)]),
+    ruleWords: services.flatMap(([id, [check]]) => [id, 'service', ...toServiceStateAndScore(check)]),
     orders: services.map(([id, [{ definitions }]]) => {
       const why = `${notifier} starts after ${id}, so that a node does not report FAULT while it is starting`;
       const origin = createOrigin('notify', 'equivalent', why, definitions);
@@ -28,7 +28,7 @@ export function watchServices(
 }
 
 /** A positive weight raises the priority while the service runs. A negative weight lowers it while the service is down. */
-function stateAndScore({ score, effects }: AskedService): [state: string, score: string] {
+function toServiceStateAndScore({ score, effects }: AskedService): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];
 }

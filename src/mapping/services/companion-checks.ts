@@ -9,15 +9,15 @@ import { addressKey, parseIpAddress } from '../../keepalived/words/ip-address.ts
 import type { PlanNode, Primitive } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findGroupByName } from '../model/named-groups.ts';
-import { dataAgents, sharedTypes, systemdUnit } from '../model/placed-service.ts';
-import { buildResources, fsidsTwice } from './service-resources.ts';
+import { dataAgents, parseSystemdUnit, sharedTypes } from '../model/placed-service.ts';
+import { buildResources, reportDuplicateFsids } from './service-resources.ts';
 
 /**
  * Finds cycles of names that wait for each other, and returns the steps of each cycle. A name appears in at most one
  * cycle, so an overlapping cycle is found only after the first has been fixed.
  * @param waits maps each name to the names that it waits for, with their source locations
  */
-export function circlesIn(waits: ReadonlyMap<string, readonly Located<string>[]>): Located<string>[][] {
+export function findCycles(waits: ReadonlyMap<string, readonly Located<string>[]>): Located<string>[][] {
   const circles: Located<string>[][] = [];
   const told = new Set<string>();
   const done = new Set<string>();
@@ -86,20 +86,23 @@ interface Use {
  * Reports services that use the same unit, server, disk or directory. On one node they conflict, and on two nodes they
  * may destroy data.
  */
-function usedTwice(services: readonly Service[], groups: readonly MovingGroup[]): Diagnostic[] {
+function reportConflictingServices(
+  services: readonly Service[],
+  groups: readonly MovingGroup[],
+): Diagnostic[] {
   const known = new Map<string, Service>();
   return services.flatMap((service) => {
     // The service name is removed for the comparison, because it is part of the placeholder of each secret.
     const nameless = { ...service, name: { ...service.name, value: '' } };
-    const uses = buildResources(nameless, [], '').primitives.flatMap(usesOf);
+    const uses = buildResources(nameless, [], '').primitives.flatMap(listExclusiveUses);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
       const first = known.get(key);
-      if (!first || (onlyApart && moveTogether(first, service, groups))) return [];
+      if (!first || (onlyApart && areInSameGroup(first, service, groups))) return [];
       return report(key.startsWith('unit ') ? companionFindings.unitTwice : companionFindings.usedTwice, {
         summary: `${first.name.value} already ${words}`,
         detail,
-        at: placeOf(service),
-        notes: [{ text: 'the first service is here', at: placeOf(first) }],
+        at: findSourceLocation(service),
+        notes: [{ text: 'the first service is here', at: findSourceLocation(first) }],
         help,
       });
     });
@@ -108,23 +111,25 @@ function usedTwice(services: readonly Service[], groups: readonly MovingGroup[])
   });
 }
 
-function moveTogether({ place }: Service, { place: other }: Service, groups: readonly MovingGroup[]) {
+function areInSameGroup({ place }: Service, { place: other }: Service, groups: readonly MovingGroup[]) {
   if (place.kind !== 'follows' || other.kind !== 'follows') return false;
   return findGroupByName(groups, place.instance.value) === findGroupByName(groups, other.instance.value);
 }
 
-function placeOf({ name, what }: Service) {
+function findSourceLocation({ name, what }: Service) {
   return what.kind === 'agent' ? what.agent.at : name.at;
 }
 
 const oneClone = 'merge them into one service with clone: true, and list every instance under needed-by';
 
-function usesOf({ agent, attributes }: Primitive): Use[] {
-  const unit = systemdUnit(agent);
+function listExclusiveUses({ agent, attributes }: Primitive): Use[] {
+  const unit = parseSystemdUnit(agent);
   return [
     unit === undefined ? [] : { key: `unit ${unit}`, words: `runs ${agent}`, help: oneClone },
-    serverOf(unit === undefined ? agent : `unit ${unit}`, attributes),
-    agent === 'ocf:heartbeat:Filesystem' ? mountUses(attributes) : dataUse(agent, attributes),
+    identifyExclusiveServer(unit === undefined ? agent : `unit ${unit}`, attributes),
+    agent === 'ocf:heartbeat:Filesystem'
+      ? identifyMountUses(attributes)
+      : identifyExclusiveData(agent, attributes),
   ].flat();
 }
 
@@ -135,7 +140,7 @@ const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.
  * Identifies a server that a node can run only once. That is the NFS server, or a web server with a given
  * configuration, because two copies would share one PID file.
  */
-function serverOf(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
+function identifyExclusiveServer(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
     return {
       words: 'runs the NFS server',
@@ -159,7 +164,7 @@ function serverOf(program: string, { configfile = '' }: Primitive['attributes'])
  * Returns the disk and the directory that a mount uses. A disk may be mounted twice on one node but not on two nodes. A
  * directory can hold only one mount.
  */
-function mountUses({
+function identifyMountUses({
   device = '',
   directory = '',
   fstype = '',
@@ -186,7 +191,7 @@ function mountUses({
  * Identifies the data that a database, volume group or virtual machine uses. The same agent with the same parameters
  * opens the same data.
  */
-function dataUse(agent: string, attributes: Primitive['attributes']): Use | [] {
+function identifyExclusiveData(agent: string, attributes: Primitive['attributes']): Use | [] {
   if (!dataAgents.test(agent) || agent === 'ocf:heartbeat:nfsserver') return [];
   return {
     key: JSON.stringify([agent, Object.entries(attributes).sort()]),
@@ -198,14 +203,14 @@ function dataUse(agent: string, attributes: Primitive['attributes']): Use | [] {
 
 /** Reports the services in kp2pcm.yaml that the cluster cannot run as they are defined. */
 export function checkServices({ services }: Companion, groups: readonly MovingGroup[]): Diagnostic[] {
-  const used = usedTwice(services, groups);
+  const used = reportConflictingServices(services, groups);
   return [
     ...used,
     // Two NFS servers are already an error, and their fsids would always clash because both number their exports from
     // 1.
-    ...(used.length === 0 ? fsidsTwice(services) : []),
-    ...waitingInCircles(services),
-    ...services.flatMap(refusedAgent),
+    ...(used.length === 0 ? reportDuplicateFsids(services) : []),
+    ...reportStartOrderCycles(services),
+    ...services.flatMap(reportUnsupportedAgent),
   ];
 }
 
@@ -213,11 +218,11 @@ export function checkServices({ services }: Companion, groups: readonly MovingGr
  * Reports clones whose `after` settings form a cycle. Pacemaker 2.1.5 rejects such a transition and starts none of
  * them.
  */
-function waitingInCircles(services: readonly Service[]): Diagnostic[] {
+function reportStartOrderCycles(services: readonly Service[]): Diagnostic[] {
   const waits = new Map(
     services.map(({ name, place }) => [name.value, place.kind === 'clone' ? place.after : []]),
   );
-  return circlesIn(waits).map((circle) => {
+  return findCycles(waits).map((circle) => {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary:
@@ -243,24 +248,25 @@ const promoted =
  * True if this parameter turns on replication for PostgreSQL or MySQL. Those agents need promotion only with
  * replication.
  */
-function replicates(agent: string, { name, value }: Parameter): boolean {
+function isReplicationParameter(agent: string, { name, value }: Parameter): boolean {
   return (
     (agent === 'ocf:heartbeat:pgsql' && name === 'rep_mode' && (value === 'sync' || value === 'async')) ||
     (agent === 'ocf:heartbeat:mysql' && (name === 'replication_user' || name === 'replication_passwd'))
   );
 }
 
-function refusedAgent({ what, parameters }: Service): Diagnostic | [] {
+function reportUnsupportedAgent({ what, parameters }: Service): Diagnostic | [] {
   if (what.kind !== 'agent') return [];
   const { value: agent, at } = what.agent;
   const [first] = parameters;
-  if (systemdUnit(agent) !== undefined && first)
+  if (parseSystemdUnit(agent) !== undefined && first)
     return report(companionFindings.unitHasParameters, {
       summary: `${agent} takes no parameters, so ${first.name} cannot be set`,
       at: first.at,
       help: 'put the setting into the unit or a drop-in on every node, or use an OCF agent that has such a parameter',
     });
-  if (!promoted.test(agent) && !parameters.some((parameter) => replicates(agent, parameter))) return [];
+  if (!promoted.test(agent) && !parameters.some((parameter) => isReplicationParameter(agent, parameter)))
+    return [];
   const name = agent.replace(/^.*:/, '');
   return report(companionFindings.needsPromotion, {
     summary: `${agent} must be promoted, which kp2pcm does not do`,

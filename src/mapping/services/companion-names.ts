@@ -31,23 +31,27 @@ export function checkNames(
       ...companion.nodes.map(({ name }) => name),
       ...devices.flatMap((device) => device.nodes.map(({ node }) => node)),
       ...levels.map(({ node }) => node),
-    ].flatMap(unknown('node', nodes)),
-    ...(companion.instances ?? []).map(({ name }) => name).flatMap(unknown('instance', names)),
-    ...(companion.checks ?? []).map(({ name }) => name).flatMap(unknown('tracked vrrp_script', checks)),
-    ...levels.flatMap((entry) => entry.levels.flat()).flatMap(unknown('fencing device', deviceNames)),
+    ].flatMap(createUnknownNameCheck('node', nodes)),
+    ...(companion.instances ?? []).map(({ name }) => name).flatMap(createUnknownNameCheck('instance', names)),
+    ...(companion.checks ?? [])
+      .map(({ name }) => name)
+      .flatMap(createUnknownNameCheck('tracked vrrp_script', checks)),
+    ...levels
+      .flatMap((entry) => entry.levels.flat())
+      .flatMap(createUnknownNameCheck('fencing device', deviceNames)),
     ...services.flatMap(({ place }) => {
-      if (place.kind === 'follows') return unknown('instance', names)(place.instance);
+      if (place.kind === 'follows') return createUnknownNameCheck('instance', names)(place.instance);
       return [
-        ...place.neededBy.map(({ instance }) => instance).flatMap(unknown('instance', names)),
-        ...place.after.flatMap(unknown('instance or clone', [...names, ...clones])),
-        ...neededTwice(place.neededBy, groups),
+        ...place.neededBy.map(({ instance }) => instance).flatMap(createUnknownNameCheck('instance', names)),
+        ...place.after.flatMap(createUnknownNameCheck('instance or clone', [...names, ...clones])),
+        ...reportConflictingScores(place.neededBy, groups),
       ];
     }),
-    ...namesTaken([...devices, ...services], groups, plan.resources),
+    ...reportTakenNames([...devices, ...services], groups, plan.resources),
   ];
 }
 
-function unknown(what: string, known: readonly string[]) {
+function createUnknownNameCheck(what: string, known: readonly string[]) {
   return ({ value, at }: Located<string>) => {
     if (known.includes(value)) return [];
     const near = similarWord(value, known);
@@ -61,7 +65,10 @@ function unknown(what: string, known: readonly string[]) {
   };
 }
 
-function neededTwice(neededBy: readonly NeededBy[], groups: readonly MovingGroup[]): Diagnostic[] {
+function reportConflictingScores(
+  neededBy: readonly NeededBy[],
+  groups: readonly MovingGroup[],
+): Diagnostic[] {
   return groupDependentsByResourceGroup(neededBy, groups).flatMap(({ needed }) =>
     needed.flatMap(({ instance, score }, place) => {
       const other = needed.slice(0, place).find((earlier) => earlier.score !== score);
@@ -80,7 +87,7 @@ function neededTwice(neededBy: readonly NeededBy[], groups: readonly MovingGroup
  * Reports each service or fencing device whose name is already used as an ID, ignoring case. Its resources have IDs
  * that begin with its name, such as `export-server` or `web-clone`, so those are checked too.
  */
-function namesTaken(
+function reportTakenNames(
   named: readonly { readonly name: Located<string> }[],
   groups: readonly MovingGroup[],
   resources: readonly Resource[],

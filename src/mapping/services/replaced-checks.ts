@@ -6,12 +6,17 @@ import { type FateInWords, fateInWords } from '../../plan/plan.ts';
 import { type Contribution, formatNodeNames, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { serviceInWords } from '../model/placed-service.ts';
-import { type AskedService, keyOf, type SettledServices, scriptFilesOf } from '../model/settled-services.ts';
+import { formatServiceName } from '../model/placed-service.ts';
+import {
+  type AskedService,
+  listNotifyScriptFiles,
+  type SettledServices,
+  trackedObjectKey,
+} from '../model/settled-services.ts';
 import type { Rule } from '../rule.ts';
 import { assignDefinitionOutcomes, assignEntryLineOutcomes } from '../tracking/check-rule.ts';
-import { circlesIn } from './companion-checks.ts';
-import { colocationsWith, runService } from './service.ts';
+import { findCycles } from './companion-checks.ts';
+import { buildServiceColocations, buildServiceContributions } from './service.ts';
 
 interface ServiceWords {
   readonly id: string;
@@ -59,21 +64,21 @@ export const coveredCheck: Rule = {
     'a check that only tests a service that the cluster runs as a clone is replaced by a colocation constraint; the score comes from needed-by or, with --manage-services, from the weight',
   apply({ cluster, services: { asked, gone } }) {
     const replaced = asked.filter(({ becomes }) => becomes === 'needed-by');
-    return [...groupedBy(replaced, keyOf).values()].map((groups) => ({
+    return [...groupedBy(replaced, trackedObjectKey).values()].map((groups) => ({
       outcomes: [
-        ...(gone.has(keyOf(groups[0])) ? definitionsOf(groups[0]) : []),
-        ...groups.flatMap(entriesOf),
+        ...(gone.has(trackedObjectKey(groups[0])) ? assignCoveredDefinitionOutcomes(groups[0]) : []),
+        ...groups.flatMap(assignCoveredEntryOutcomes),
       ],
       diagnostics: [
         groups[0].service.found
-          ? becomesService(groups[0], formatNodeNames(groups[0].nodes, cluster))
-          : leftToService(groups),
+          ? reportCheckBecomesService(groups[0], formatNodeNames(groups[0].nodes, cluster))
+          : reportCheckReplacedByClone(groups),
       ],
     }));
   },
 };
 
-function definitionsOf({ service, unit, definitions }: AskedService): RuleOutcome[] {
+function assignCoveredDefinitionOutcomes({ service, unit, definitions }: AskedService): RuleOutcome[] {
   const id = service.name.value;
   const [leave, patient] = service.found
     ? [
@@ -95,7 +100,13 @@ function definitionsOf({ service, unit, definitions }: AskedService): RuleOutcom
   });
 }
 
-function entriesOf({ group, effects, service: { name, found }, score, weight }: AskedService): RuleOutcome[] {
+function assignCoveredEntryOutcomes({
+  group,
+  effects,
+  service: { name, found },
+  score,
+  weight,
+}: AskedService): RuleOutcome[] {
   const words = fateInWords(
     score === weight ? 'equivalent' : 'approximate',
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
@@ -104,7 +115,7 @@ function entriesOf({ group, effects, service: { name, found }, score, weight }: 
   return effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, words));
 }
 
-function becomesService(
+function reportCheckBecomesService(
   { name, unit, idiom, definitions, tracked }: AskedService,
   nodes: string,
 ): Diagnostic {
@@ -125,12 +136,12 @@ function becomesService(
  * service.
  */
 function describeScriptFiles(group: MovingGroup, unit: string): string {
-  const files = scriptFilesOf(group);
+  const files = listNotifyScriptFiles(group);
   if (files.length === 0) return '';
   return ` Check whether ${files.join(' and ')} stop or restart ${unit}. If they do, remove those commands. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
 }
 
-function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
+function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
   const [{ name, service, definitions }] = groups;
   const differences = groups.flatMap(({ group, score, weight }) =>
     score === weight
@@ -152,7 +163,7 @@ function leftToService(groups: readonly [AskedService, ...AskedService[]]): Diag
  * Warns that notify scripts no longer learn of a failed check, because a member of the resource group has replaced the
  * check.
  */
-function notTold({ service, group, definitions }: AskedService): Diagnostic {
+function reportMissingNotification({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
   return report(pacemakerFindings.coveredNotTold, {
     summary: `the notify scripts and FIFOs of ${group.source.name} are not notified when ${name} fails`,
@@ -168,19 +179,24 @@ export const memberCheck: Rule = {
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
   apply({ services: { asked, gone } }) {
     const distant = asked.filter(({ becomes }) => becomes === 'distant');
-    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(keyOf));
+    const needed = new Set(asked.filter(({ becomes }) => becomes === 'needed-by').map(trackedObjectKey));
     return [
       ...asked
         .filter(({ becomes }) => becomes === 'member')
-        .map((object) => leftToMember(object, gone.has(keyOf(object)) && !needed.has(keyOf(object)))),
-      ...distant.map(asksEverywhere),
-      { diagnostics: waitingForEachOther(distant) },
+        .map((object) =>
+          replaceCheckWithGroupMember(
+            object,
+            gone.has(trackedObjectKey(object)) && !needed.has(trackedObjectKey(object)),
+          ),
+        ),
+      ...distant.map(reportCheckOfSingleNodeService),
+      { diagnostics: reportMutuallyWaitingInstances(distant) },
     ];
   },
 };
 
 /** Returns the instruction for turning a service into a clone in kp2pcm.yaml, so that it runs on every node. */
-function asClone({ service: { name, what, found }, unit }: AskedService): string {
+function describeHowToClone({ service: { name, what, found }, unit }: AskedService): string {
   if (found)
     return `remove ${unit} from the notify scripts and make it a service in kp2pcm.yaml with \`clone: true\``;
   if (what.kind === 'ganesha')
@@ -190,7 +206,7 @@ function asClone({ service: { name, what, found }, unit }: AskedService): string
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
-function usualNfsInterval(id: string): FateInWords {
+function describeDefaultNfsInterval(id: string): FateInWords {
   return fateInWords(
     'approximate',
     `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
@@ -198,7 +214,7 @@ function usualNfsInterval(id: string): FateInWords {
   );
 }
 
-function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
+function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): Contribution {
   const { name, service, unit, group, effects, definitions, isTold } = found;
   const { name: instance } = group.source;
   const id = service.name.value;
@@ -217,25 +233,25 @@ function leftToMember(found: AskedService, isSpeaking: boolean): Contribution {
         unit,
         weight: `No weight is needed, because ${id} runs on the node that holds the VIPs.`,
         where: `together with the VIPs of ${instance}`,
-        interval: what.kind === 'nfs' ? usualNfsInterval(id) : undefined,
+        interval: what.kind === 'nfs' ? describeDefaultNfsInterval(id) : undefined,
         failing,
-        left: `If ${unit} should run on every node, ${asClone(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
+        left: `If ${unit} should run on every node, ${describeHowToClone(found)}. Add \`needed-by: ${instance}\`, and translate again.`,
         patient,
       }),
       ...effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, entry)),
     ],
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
-        summary: `the service ${serviceInWords(service)} replaces ${name}`,
+        summary: `the service ${formatServiceName(service)} replaces ${name}`,
         detail: `${id} runs only together with the VIPs of ${instance}, so the check is not used for them. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
-      ...(isTold ? [notTold(found)] : []),
+      ...(isTold ? [reportMissingNotification(found)] : []),
     ],
   };
 }
 
-function asksEverywhere(found: AskedService): Contribution {
+function reportCheckOfSingleNodeService(found: AskedService): Contribution {
   const { name, group, effects, service, home, isGuess, definitions } = found;
   const { name: instance } = group.source;
   const [id, place] = [service.name.value, home.source.name];
@@ -243,7 +259,7 @@ function asksEverywhere(found: AskedService): Contribution {
   const isHard = effects.some(({ weight }) => weight === 0);
   const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
   const asks = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
-  const clone = asClone(found).replace(/^./, (first) => first.toUpperCase());
+  const clone = describeHowToClone(found).replace(/^./, (first) => first.toUpperCase());
   const entry = fateInWords(
     'approximate',
     `This becomes location rules of ${group.id}, as for any check. But ${asks} ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}. With Keepalived, ${id} ran on every node.`,
@@ -270,12 +286,12 @@ function asksEverywhere(found: AskedService): Contribution {
  * Reports instances that wait for each other: each may run only where the service of the next one runs, but that
  * service starts only with its own instance.
  */
-function waitingForEachOther(distant: readonly AskedService[]): Diagnostic[] {
+function reportMutuallyWaitingInstances(distant: readonly AskedService[]): Diagnostic[] {
   const waits = distant.flatMap(({ group, home, effects, isGuess }) => {
     const at = effects.find(({ weight }) => weight === 0)?.from[0]?.directive.span;
     return isGuess || !at ? [] : [{ name: group.source.name, value: home.source.name, at }];
   });
-  return circlesIn(groupedBy(waits, ({ name }) => name)).map((circle) => {
+  return findCycles(groupedBy(waits, ({ name }) => name)).map((circle) => {
     const names = circle.map(({ value }) => value);
     return report(companionFindings.waitsInCircle, {
       summary: `${names.join(' and ')} wait for each other’s services`,
@@ -299,16 +315,24 @@ export const managedService: Rule = {
   apply(context) {
     const { all, staying } = context.services;
     const own = all.filter(({ found }) => found?.origin.rule === name);
-    const needing = groupedBy(own.flatMap(colocationsWith), ({ colocations }) => colocations[0]?.resource);
+    const needing = groupedBy(
+      own.flatMap(buildServiceColocations),
+      ({ colocations }) => colocations[0]?.resource,
+    );
     return [
-      ...own.flatMap((placed) => runService(placed, context)),
+      ...own.flatMap((placed) => buildServiceContributions(placed, context)),
       ...context.groups.flatMap(({ id }) => needing.get(id) ?? []),
-      { diagnostics: staying.map(leftAlone) },
+      { diagnostics: staying.map(reportUnreplacedCheck) },
     ];
   },
 };
 
-function leftAlone({ name: check, unit, why, definitions }: SettledServices['staying'][number]): Diagnostic {
+function reportUnreplacedCheck({
+  name: check,
+  unit,
+  why,
+  definitions,
+}: SettledServices['staying'][number]): Diagnostic {
   const { detail, help } = {
     taken: {
       detail: `${unit} is already in the plan, because of a notify script or kp2pcm.yaml, and a service can be only one resource.`,

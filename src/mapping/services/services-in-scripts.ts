@@ -13,10 +13,10 @@ import {
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { type PlacedService, serviceInWords } from '../model/placed-service.ts';
-import { type CalledService, scriptsOf } from '../model/settled-services.ts';
+import { formatServiceName, type PlacedService } from '../model/placed-service.ts';
+import { type CalledService, listNotifyScripts } from '../model/settled-services.ts';
 import type { Rule, RuleContext } from '../rule.ts';
-import { runService } from './service.ts';
+import { buildServiceContributions } from './service.ts';
 import { buildResources } from './service-resources.ts';
 import { reportStorage } from './storage-messages.ts';
 
@@ -29,16 +29,22 @@ export const notifiedService: Rule = {
   apply(context) {
     const own = context.services.all.filter(({ found }) => found?.origin.rule === name);
     return [
-      ...own.flatMap((placed) => runService(placed, context)),
-      { diagnostics: context.options.manageServices ? stillStarting(context) : [] },
+      ...own.flatMap((placed) => buildServiceContributions(placed, context)),
+      { diagnostics: context.options.manageServices ? reportRemainingStartScripts(context) : [] },
     ];
   },
 };
 
 /** Returns the outcome of a notify script that a cluster service replaces. */
-function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledService): RuleOutcome[] {
+function assignReplacedScriptOutcome({
+  script,
+  call,
+  service,
+  group,
+  stopsInBackup,
+}: CalledService): RuleOutcome[] {
   const { event, from } = script;
-  const replacement = `The service ${serviceInWords(service)} replaces this script.`;
+  const replacement = `The service ${formatServiceName(service)} replaces this script.`;
   const stopped = `${replacement} The cluster stops the service when the VIPs of ${group.id} leave the node.`;
   const started = `${replacement} The cluster starts the service on the node that holds the VIPs of ${group.id}, and restarts it when it fails.`;
   if (event !== 'master') return assignOutcome([from], 'equivalent', stopped);
@@ -58,10 +64,10 @@ function scriptOutcome({ script, call, service, group, stopsInBackup }: CalledSe
  * Reports each service that a notify script still starts despite --manage-services, unless another message covers that
  * script.
  */
-function stillStarting({ groups, services }: RuleContext): Diagnostic[] {
+function reportRemainingStartScripts({ groups, services }: RuleContext): Diagnostic[] {
   const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
   const starting = groups.flatMap((group) =>
-    scriptsOf(group).flatMap(({ script, call }) =>
+    listNotifyScripts(group).flatMap(({ script, call }) =>
       script.event === 'master' && call?.verb === 'start' ? [{ script, unit: call.unit, group }] : [],
     ),
   );
@@ -106,19 +112,22 @@ export const coveredScript: Rule = {
     // Nodes that use the same file have the same line, which is reported only once.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
     const starts = {
-      outcomes: replaced.flatMap(scriptOutcome),
+      outcomes: replaced.flatMap(assignReplacedScriptOutcome),
       diagnostics: [
         ...[...groupedBy(replaced, ({ service }) => service).values()].map(([first]) =>
-          leftToService(first, formatNodeNames(first.group.nodes, cluster)),
+          reportReplacedScripts(first, formatNodeNames(first.group.nodes, cluster)),
         ),
-        ...[...lines.values()].map(([first]) => stillRun(first)),
+        ...[...lines.values()].map(([first]) => reportConflictingScript(first)),
       ],
     };
     return [starts, reportStorage(context)];
   },
 };
 
-function leftToService({ script, call, service: { name }, group }: CalledService, nodes: string): Diagnostic {
+function reportReplacedScripts(
+  { script, call, service: { name }, group }: CalledService,
+  nodes: string,
+): Diagnostic {
   return report(pacemakerFindings.serviceFollows, {
     summary: `the notify scripts of ${group.id} that start and stop ${call.unit} become the service ${name.value}`,
     detail: `The cluster runs the service together with the VIPs of ${group.id}, so these scripts no longer run. Unlike Keepalived, the cluster restarts the service after a failure, and waits for it to stop before it moves the VIPs.`,
@@ -127,7 +136,12 @@ function leftToService({ script, call, service: { name }, group }: CalledService
   });
 }
 
-function stillRun({ script, call, service: { name, place }, group }: CalledService): Diagnostic {
+function reportConflictingScript({
+  script,
+  call,
+  service: { name, place },
+  group,
+}: CalledService): Diagnostic {
   const where =
     place.kind === 'clone'
       ? 'on every node'
@@ -145,17 +159,19 @@ export const serviceInScript: Rule = {
   sentence:
     'a notify script that may manage the same service or disk as a service in kp2pcm.yaml runs unchanged, with a warning',
   apply({ groups, services: { all, replaced } }) {
-    const services = all.flatMap((service) => (service.found ? [] : [{ service, words: wordsOf(service) }]));
+    const services = all.flatMap((service) =>
+      service.found ? [] : [{ service, words: listServiceIdentifiers(service) }],
+    );
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
     return groups.map((group): Contribution => {
       // Other rules handle the scripts that only start or stop a service.
-      const scripts = scriptsOf(group).flatMap(({ script, call }) =>
+      const scripts = listNotifyScripts(group).flatMap(({ script, call }) =>
         call || replaced.has(script) ? [] : [script],
       );
       const named = scripts.flatMap((script) => {
         const written = script.argv.flatMap((word) => word.split(/[\s'"`;&|()<>=]+/));
-        const own = new Set(written.map(plainWord));
+        const own = new Set(written.map(normaliseUnitOrPath));
         return services.flatMap(({ service, words }) => {
           const word = words.find((candidate) => own.has(candidate));
           return word === undefined ? [] : [{ script, word, service }];
@@ -171,7 +187,7 @@ export const serviceInScript: Rule = {
       return {
         manualSteps: inFiles.length > 0 ? [step] : [],
         diagnostics: [...groupedBy(named, ({ service }) => service).values()].map((found) =>
-          managedTwice(group, found),
+          reportServiceNamedInScript(group, found),
         ),
       };
     });
@@ -184,7 +200,10 @@ interface Named {
   readonly service: PlacedService;
 }
 
-function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Named, ...Named[]]): Diagnostic {
+function reportServiceNamedInScript(
+  { source }: MovingGroup,
+  [first, ...others]: readonly [Named, ...Named[]],
+): Diagnostic {
   const { name } = first.service;
   const { directive } = first.script.from;
   const inFile = others.filter(
@@ -203,15 +222,15 @@ function managedTwice({ source }: MovingGroup, [first, ...others]: readonly [Nam
 }
 
 /** Returns the words by which a script could refer to a service: its units, devices, directories and mount units. */
-function wordsOf(service: PlacedService): string[] {
+function listServiceIdentifiers(service: PlacedService): string[] {
   const paths = buildResources(service, [], '')
     .primitives.flatMap(({ attributes }) => [attributes['device'], attributes['directory']])
-    .flatMap((word) => (word?.startsWith('/') ? plainWord(word) : []));
-  return [...service.units.map(plainWord), ...paths, ...paths.map(mountUnit)];
+    .flatMap((word) => (word?.startsWith('/') ? normaliseUnitOrPath(word) : []));
+  return [...service.units.map(normaliseUnitOrPath), ...paths, ...paths.map(toMountUnitName)];
 }
 
 /** Returns the name of the systemd mount unit for a path, escaped as `systemd-escape --path` does. */
-function mountUnit(path: string): string {
+function toMountUnitName(path: string): string {
   const escaped = path
     .slice(1)
     .replace(/[^\w/.:]/g, (sign) => `\\x${sign.charCodeAt(0).toString(16)}`)
@@ -219,7 +238,7 @@ function mountUnit(path: string): string {
   return `${escaped}.mount`;
 }
 
-function plainWord(word: string): string {
+function normaliseUnitOrPath(word: string): string {
   return word.replace(/\.service$|(?<=.)\/+$/, '');
 }
 
@@ -234,13 +253,13 @@ export const keepalivedInScript: Rule = {
         // counts as a failed check.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
-        const said = whatItMeans(effective, configuration, cluster);
+        const said = explainKeepalivedCommand(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
     // The nodes usually have the same script, so equal findings are merged into one message.
     const alike = groupedBy(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
-    return [...alike.values()].map(tell);
+    return [...alike.values()].map(reportScriptsThatControlKeepalived);
   },
 };
 
@@ -252,7 +271,7 @@ interface Meaning {
   readonly help: string;
 }
 
-function tell(
+function reportScriptsThatControlKeepalived(
   scripts: readonly [ActingScript & { said: Meaning }, ...(ActingScript & { said: Meaning })[]],
 ): Contribution {
   const [{ what, from, said }] = scripts;
@@ -283,27 +302,27 @@ function tell(
  * Returns the advice for replacing a command that stops Keepalived. With preemption it also warns about failback, which
  * a stopped Keepalived never caused.
  */
-function instead(change: string, { configurations }: FailoverCluster): string {
+function suggestCheckInsteadOfStop(change: string, { configurations }: FailoverCluster): string {
   const preempts = configurations.some(({ instances }) =>
     instances.some((instance) => instance.preempts.value),
   );
   const tried = `${change}. Track it without a weight, and try that with Keepalived first`;
   return preempts
-    ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${staying}`
+    ? `${tried}. The VIPs then fail back automatically when the check succeeds again. ${nopreemptAdvice}`
     : tried;
 }
 
-const staying =
+const nopreemptAdvice =
   'If the service cannot tolerate a failback, as is the case for a database, set nopreempt and state BACKUP on all nodes';
 
-const starting: Meaning = {
+const startMeaning: Meaning = {
   finding: pacemakerFindings.scriptStartsKeepalived,
   does: 'starts Keepalived',
   effect: 'After the migration Keepalived would run beside Pacemaker, and both would manage the VIPs.',
   help: 'remove the command from the script before the cutover. The preflight of migrate.sh fails while it is there',
 };
 
-const asking: Meaning = {
+const statusQueryMeaning: Meaning = {
   finding: pacemakerFindings.scriptAsksForKeepalived,
   does: 'fails on every node as soon as Keepalived is stopped',
   effect:
@@ -311,19 +330,19 @@ const asking: Meaning = {
   help: 'remove the check before the migration. It never caused a failover, because a stopped Keepalived runs no checks',
 };
 
-function whatItMeans(
+function explainKeepalivedCommand(
   script: ActingScript,
   configuration: NodeConfiguration,
   cluster: FailoverCluster,
 ): Meaning | undefined {
   const { check, server, call } = script;
-  if (call?.verb === 'start') return starting;
-  if (call?.verb === 'ask') return asking;
+  if (call?.verb === 'start') return startMeaning;
+  if (call?.verb === 'ask') return statusQueryMeaning;
   // Stopping Keepalived gives up the VIPs of all instances on the node.
   const names = configuration.instances.map(({ name }) => name);
   if (names.length === 0) return undefined;
   const change = server
-    ? `track the server of each node in a vrrp_script${checkLike(server)}`
+    ? `track the server of each node in a vrrp_script${suggestEquivalentCheck(server)}`
     : check === undefined
       ? 'test the same condition in a vrrp_script that fails with exit 1'
       : 'let the script fail with exit 1 instead';
@@ -331,10 +350,10 @@ function whatItMeans(
     finding: pacemakerFindings.scriptStopsKeepalived,
     does: 'stops Keepalived to give up the VIPs',
     effect: `With Pacemaker, stopping Keepalived moves nothing, so this failover of ${names.length > 3 ? 'all instances' : names.join(', ')} would no longer happen.`,
-    help: instead(change, cluster),
+    help: suggestCheckInsteadOfStop(change, cluster),
   };
-  if (call) return check === undefined ? stop : checkMeans(script, configuration, stop);
-  if (!isOwnServer(script, configuration, cluster)) return undefined;
+  if (call) return check === undefined ? stop : explainCheckThatStopsKeepalived(script, configuration, stop);
+  if (!isBalancingOnlyToItself(script, configuration, cluster)) return undefined;
   return {
     ...stop,
     finding: pacemakerFindings.serverMayStopKeepalived,
@@ -347,7 +366,7 @@ function whatItMeans(
  * Describes the effect of a check that stops Keepalived. If the check also fails, it still moves the VIPs in Pacemaker,
  * provided that its weight is large enough.
  */
-function checkMeans(
+function explainCheckThatStopsKeepalived(
   { check, call }: ActingScript,
   { instances, syncGroups }: NodeConfiguration,
   lost: Meaning,
@@ -367,7 +386,7 @@ function checkMeans(
   return {
     ...lost,
     effect: 'Pacemaker moves the VIPs because the check fails, and moves them back when it succeeds again.',
-    help: `${staying[0]?.toLowerCase()}${staying.slice(1)}`,
+    help: `${nopreemptAdvice[0]?.toLowerCase()}${nopreemptAdvice.slice(1)}`,
   };
 }
 
@@ -375,7 +394,7 @@ function checkMeans(
  * Suggests a vrrp_script command that replaces the TCP_CHECK of a real server. For other checks it returns general
  * advice.
  */
-function checkLike({ checkers }: NonNullable<ActingScript['server']>): string {
+function suggestEquivalentCheck({ checkers }: NonNullable<ActingScript['server']>): string {
   const [check] = checkers;
   if (check?.kind !== 'TCP_CHECK' || !check.connection.address) return ' with the same check';
   const { address, port } = check.connection;
@@ -386,7 +405,7 @@ function checkLike({ checkers }: NonNullable<ActingScript['server']>): string {
  * True if this real server is the only one of its virtual server, and no other node uses it. Each node then balances
  * only to itself, and the purpose of a notify_down script is probably a failover.
  */
-function isOwnServer(
+function isBalancingOnlyToItself(
   { server }: ActingScript,
   configuration: NodeConfiguration,
   { configurations }: FailoverCluster,

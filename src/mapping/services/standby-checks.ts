@@ -27,25 +27,29 @@ interface StandbyCheck {
  * Reports the checks that fail on every standby node because notify scripts stop the tested service there.
  * @param inPacemaker converts an election to the one that the migrated cluster will hold
  */
-export function checksOfStandbys(
+export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
   return elections.flatMap((group) => {
-    const found = group.contenders.flatMap(stoppedOn);
+    const found = group.contenders.flatMap(findChecksOfStoppedServices);
     if (found.length === 0) return [];
-    const left = new Set(inPacemaker(group).contenders.flatMap(stoppedOn).map(keyOf));
-    return [...groupedBy(found, keyOf).values()].flatMap((checks) => {
+    const left = new Set(
+      inPacemaker(group).contenders.flatMap(findChecksOfStoppedServices).map(standbyCheckKey),
+    );
+    return [...groupedBy(found, standbyCheckKey).values()].flatMap((checks) => {
       const effect =
-        checks[0].object.weight === 0 ? neverAgain(group, checks) : movesNothing(group, checks[0]);
-      return effect ? tell(group, checks, effect, left.has(keyOf(checks[0]))) : [];
+        checks[0].object.weight === 0
+          ? describeBlockedTakeover(group, checks)
+          : describeIneffectiveWeight(group, checks[0]);
+      return effect ? reportStandbyCheck(group, checks, effect, left.has(standbyCheckKey(checks[0]))) : [];
     });
   });
 }
 
-const keyOf = ({ object: { kind, name } }: StandbyCheck) => `${kind} ${name}`;
+const standbyCheckKey = ({ object: { kind, name } }: StandbyCheck) => `${kind} ${name}`;
 
-function stoppedOn(contender: Contender): StandbyCheck[] {
+function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
   const objects = contender.members.flatMap((member) => countedObjects(contender, member));
   return [...groupedBy(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap(([object]) =>
     object.stopped?.isOwn ? [{ node: contender.node, object, stopped: object.stopped }] : [],
@@ -58,7 +62,10 @@ interface Effect {
   readonly detail: string;
 }
 
-function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...StandbyCheck[]]): Effect {
+function describeBlockedTakeover(
+  group: ElectionGroup,
+  checks: readonly [StandbyCheck, ...StandbyCheck[]],
+): Effect {
   const [{ object, stopped }] = checks;
   const { unit, state } = stopped;
   const failing = `${object.name} fails, and the node stays in FAULT, where nothing starts ${unit}`;
@@ -90,7 +97,10 @@ function neverAgain(group: ElectionGroup, checks: readonly [StandbyCheck, ...Sta
  * Describes a weighted check that can never cause a failover, because it lowers the priority of the standby nodes as
  * much as that of the failed node. Returns undefined if stopping the service on the standby nodes makes no difference.
  */
-function movesNothing(given: ElectionGroup, { object, stopped }: StandbyCheck): Effect | undefined {
+function describeIneffectiveWeight(
+  given: ElectionGroup,
+  { object, stopped }: StandbyCheck,
+): Effect | undefined {
   if (stopped.state !== 'backup') return undefined;
   // The simulation assumes that a guessed dependency is real. The warning states that it is a guess.
   const group = withTracked(given, (tracked) =>
@@ -117,7 +127,7 @@ function movesNothing(given: ElectionGroup, { object, stopped }: StandbyCheck): 
   };
 }
 
-function tell(
+function reportStandbyCheck(
   { name }: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
   { summary, detail }: Effect,

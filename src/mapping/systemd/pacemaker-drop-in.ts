@@ -11,12 +11,12 @@ export const processScripts: Rule = {
   apply({ cluster }) {
     const { configurations, nodes } = cluster;
     const own = configurations.flatMap((configuration) =>
-      dropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
+      buildDropIn(configuration).map((file) => ({ node: configuration.node, ...file })),
     );
     const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
     return {
       // If every node of the cluster gets the same file, the plan lists that file only once.
-      files: isShared ? configurations.slice(0, 1).flatMap(dropIn) : own,
+      files: isShared ? configurations.slice(0, 1).flatMap(buildDropIn) : own,
       outcomes: cluster.configurations.flatMap((node) => [
         ...assignProcessScriptOutcomes(node),
         ...assignDelayOutcomes(node),
@@ -34,16 +34,16 @@ const unitTimeoutSeconds = 60;
  * Returns the systemd drop-in for pacemaker.service on one node, or nothing if the node needs none. A startup delay
  * postpones only Pacemaker: the node already counts towards the quorum, but no resource starts on it.
  */
-function dropIn({ globals }: NodeConfiguration): PlanFile[] {
+function buildDropIn({ globals }: NodeConfiguration): PlanFile[] {
   const { startupScript, shutdownScript } = globals;
   const delay = Math.ceil(globals.startupDelayMs.value / 1000);
   const afterBoot = Math.ceil(globals.delayAfterBootMs.value / 1000);
   const remaining = `read -r up rest </proc/uptime; left=$((${afterBoot} - \${up%%.*})); [ "$left" -le 0 ] || exec /usr/bin/sleep "$left"`;
   const commands = {
-    startup_script: startupScript && `ExecStartPre=-${commandLine(startupScript)}`,
+    startup_script: startupScript && `ExecStartPre=-${formatScriptCommand(startupScript)}`,
     vrrp_startup_delay: delay > 0 && `ExecStartPre=/usr/bin/sleep ${delay}`,
     vrrp_delay_after_boot: afterBoot > 0 && `ExecStartPre=/bin/sh -c ${quoteForSystemd(remaining)}`,
-    shutdown_script: shutdownScript && `ExecStopPost=-${commandLine(shutdownScript)}`,
+    shutdown_script: shutdownScript && `ExecStopPost=-${formatScriptCommand(shutdownScript)}`,
   };
   const given = Object.entries(commands).filter(([, command]) => command);
   if (given.length === 0) return [];
@@ -75,7 +75,7 @@ function assignDelayOutcomes({ globals }: NodeConfiguration): RuleOutcome[] {
  * Formats the command that runs a startup or shutdown script with its user and timeout. The caller prefixes `-`, so
  * that systemd ignores a failure as Keepalived did.
  */
-function commandLine(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
+function formatScriptCommand(script: NonNullable<NodeConfiguration['globals']['startupScript']>): string {
   const { argv, user, timeoutSeconds } = script;
   const account = user && [
     ...['/usr/sbin/runuser', '-u', user.user],

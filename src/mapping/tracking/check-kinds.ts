@@ -19,7 +19,7 @@ import { computeBaseScores } from '../model/scores.ts';
 import {
   type Checks,
   checkKeyOf,
-  conditionOf,
+  convertWeightToScore,
   type Definition,
   type ObjectCheck,
   type TrackEffect,
@@ -29,13 +29,18 @@ import {
 import type { PlacementContext, Rule } from '../rule.ts';
 import { joinArguments } from '../script-arguments.ts';
 import { formatUmask } from '../script-umask.ts';
-import { assignEntryLineOutcomes, type CheckKind, checkRule, type WatchingAgent } from './check-rule.ts';
+import {
+  assignEntryLineOutcomes,
+  type CheckKind,
+  createCheckRule,
+  type WatchingAgent,
+} from './check-rule.ts';
 import { linkChecks, trackInterface } from './link-checks.ts';
 
-const exact = (reason: string) => ({ fate: 'exact', reason }) as const;
-const notNeeded = (reason: string) => ({ fate: 'not-needed', reason }) as const;
+const exactOutcome = (reason: string) => ({ fate: 'exact', reason }) as const;
+const notNeededOutcome = (reason: string) => ({ fate: 'not-needed', reason }) as const;
 
-const scoreUnlessOwn = (block: string) =>
+const describeDefaultWeight = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
 
 /**
@@ -82,14 +87,14 @@ const scripts: CheckKind<VrrpScript & { readonly umask?: string | undefined }> =
     fate: 'equivalent',
     reason: `The agent ${id} runs the script on each node and sets the attribute ${attribute}.`,
     lines: {
-      script: exact(`${id} runs this command exactly as written, without a shell.`),
-      interval: exact(`This becomes the monitor interval of ${id}. Each monitor runs the script.`),
-      timeout: exact(`${id} kills the script after this time and counts a failure.`),
-      rise: exact(`This becomes a parameter of ${id}.`),
-      fall: exact(`This becomes a parameter of ${id}.`),
-      weight: exact(scoreUnlessOwn('track_script')),
-      user: exact(`${id} runs the command as this user.`),
-      init_fail: notNeeded(
+      script: exactOutcome(`${id} runs this command exactly as written, without a shell.`),
+      interval: exactOutcome(`This becomes the monitor interval of ${id}. Each monitor runs the script.`),
+      timeout: exactOutcome(`${id} kills the script after this time and counts a failure.`),
+      rise: exactOutcome(`This becomes a parameter of ${id}.`),
+      fall: exactOutcome(`This becomes a parameter of ${id}.`),
+      weight: exactOutcome(describeDefaultWeight('track_script')),
+      user: exactOutcome(`${id} runs the command as this user.`),
+      init_fail: notNeededOutcome(
         'This setting has no effect in Keepalived 2. The first result decides, as in the cluster.',
       ),
     },
@@ -166,7 +171,7 @@ const processes: CheckKind<TrackedProcess> = {
         process: `${id} counts the processes that match this line.`,
         param_match: `This sets how ${id} compares the arguments.`,
         full_command: `${id} compares the command line instead of the kernel's name for the process.`,
-        weight: scoreUnlessOwn('track_process'),
+        weight: describeDefaultWeight('track_process'),
         quorum: counts,
         quorum_max: counts,
         delay: waits,
@@ -183,7 +188,12 @@ const processes: CheckKind<TrackedProcess> = {
  * The detection time of two to four seconds is calculated, not measured: up to 1 s until the next monitor, 1.5 s for
  * the answers, and 1 s of dampening. fping is turned off because it takes different options.
  */
-function pinging(host: string, source: string | undefined, attribute: string, what: string): WatchingAgent {
+function createPingAgent(
+  host: string,
+  source: string | undefined,
+  attribute: string,
+  what: string,
+): WatchingAgent {
   return {
     agent: 'ocf:pacemaker:ping',
     attributes: {
@@ -202,7 +212,7 @@ function pinging(host: string, source: string | undefined, attribute: string, wh
   };
 }
 
-const isDown = exact(
+const isDown = exactOutcome(
   'Keepalived never opens this session, so it is always down. The scores take that into account.',
 );
 
@@ -216,14 +226,19 @@ const sessions: CheckKind<BfdInstance> = {
   hasOwnAttributes: true,
   agent: ({ name, session }, attribute) =>
     session &&
-    pinging(session.neighbor.text, session.source?.text, attribute, `the neighbour of bfd_instance ${name}`),
+    createPingAgent(
+      session.neighbor.text,
+      session.source?.text,
+      attribute,
+      `the neighbour of bfd_instance ${name}`,
+    ),
   states: { up: ['eq', '1', 'answers'], down: ['lt', '1', 'does not answer'] },
   noun: 'BFD session',
   unwatched: { ...isDown, lines: {}, rest: isDown },
   outcome: ({ id, definition: { session } }) => {
     const differs = {
       fate: 'approximate' as const,
-      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && detectionMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
+      reason: `Pacemaker has no BFD. ${id} pings the neighbour every second, and its settings make it notice a failure within about 2 to 4 seconds. The BFD session noticed a failure after ${session && computeDetectionTimeMs(session)} ms. The ping does not test whether the neighbour forwards packets.`,
       wayOut: defaultWorkaroundOf(['bfd_instance']),
     };
     const pinged = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
@@ -233,13 +248,13 @@ const sessions: CheckKind<BfdInstance> = {
         neighbor_ip: pinged,
         neighbour_ip: pinged,
         source_ip: `${id} pings from this address.`,
-        weight: scoreUnlessOwn('track_bfd'),
+        weight: describeDefaultWeight('track_bfd'),
         min_rx: differs,
         min_tx: differs,
         idle_tx: differs,
         multiplier: differs,
       },
-      rest: notNeeded(`${id} uses ping, which has no session.`),
+      rest: notNeededOutcome(`${id} uses ping, which has no session.`),
     };
   },
 };
@@ -247,7 +262,7 @@ const sessions: CheckKind<BfdInstance> = {
 /**
  * Returns the time without packets after which a BFD session is down, assuming that both sides have the same settings.
  */
-function detectionMs({ minRxMs, multiplier }: BfdSession): number {
+function computeDetectionTimeMs({ minRxMs, multiplier }: BfdSession): number {
   return minRxMs * multiplier;
 }
 
@@ -263,7 +278,7 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
   agent: ({ name, argv }, attribute) => {
     const idiom = idiomOf({ argv });
     if (idiom?.kind !== 'ping') return undefined;
-    return pinging(idiom.host, idiom.source, attribute, `${idiom.host} for vrrp_script ${name}`);
+    return createPingAgent(idiom.host, idiom.source, attribute, `${idiom.host} for vrrp_script ${name}`);
   },
   states: { up: ['eq', '1', 'gets an answer'], down: ['lt', '1', 'gets no answer'] },
   noun: 'script',
@@ -277,9 +292,9 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
       ...differs,
       lines: {
         script: `${id} pings the same host.`,
-        weight: scoreUnlessOwn('track_script'),
-        user: notNeeded('The agent runs as root, as all resource agents do.'),
-        init_fail: notNeeded(
+        weight: describeDefaultWeight('track_script'),
+        user: notNeededOutcome('The agent runs as root, as all resource agents do.'),
+        init_fail: notNeededOutcome(
           'Until the first ping has a result, the node does not take the resource group from another node.',
         ),
       },
@@ -302,7 +317,7 @@ export function buildChecks(
   const needed = [...trackings.flatMap(({ links }) => links), ...trackings.flatMap(({ watched }) => watched)];
   const byKind = groupedBy(needed, ({ kind }) => kind);
   const checksOf = <One extends Definition>(kind: CheckKind<One>) =>
-    checksOfKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
+    buildChecksOfKind(kind, byKind.get(kind.kind) ?? [], cluster, ids);
   return {
     scripts: checksOf(scripts),
     links: checksOf(linkChecks[profile]),
@@ -312,7 +327,7 @@ export function buildChecks(
   };
 }
 
-function checksOfKind<One extends Definition>(
+function buildChecksOfKind<One extends Definition>(
   kind: CheckKind<One>,
   effects: readonly TrackEffect[],
   { configurations, nodes }: FailoverCluster,
@@ -339,7 +354,7 @@ function checksOfKind<One extends Definition>(
         : [];
     });
     const attribute = ids.attribute(kind.attributePrefix ?? prefix, name);
-    const variants = variantsOf(kind, found).map((variant, index): Variant<One> => {
+    const variants = groupNodesByAgent(kind, found).map((variant, index): Variant<One> => {
       const id = `${prefix.replace('kp_', '')}-${name}`;
       return {
         ...variant,
@@ -357,7 +372,7 @@ function checksOfKind<One extends Definition>(
  * Groups the nodes whose definitions result in the same agent. The groups are sorted by node name, so that the IDs do
  * not depend on the order of the configuration files.
  */
-function variantsOf<One extends Definition>(
+function groupNodesByAgent<One extends Definition>(
   { agent }: CheckKind<One>,
   found: readonly { readonly node: string; readonly definition: One }[],
 ): Omit<Variant<One>, 'id' | 'attribute'>[] {
@@ -376,32 +391,36 @@ function variantsOf<One extends Definition>(
 
 /** The rules that turn tracked objects into agents, node attributes and location rules. */
 export const trackRules: readonly Rule[] = [
-  checkRule(scripts, ({ groups }) => ({
+  createCheckRule(scripts, ({ groups }) => ({
     outcomes: groups
       .flatMap(({ source }) => trackingOf(source).dropped)
       .flatMap(({ from, reason }) => assignOutcome([from], 'ignored', reason)),
   })),
   trackInterface,
-  checkRule(files),
-  checkRule(processes),
-  checkRule(sessions, ({ groups, checks }) => [
+  createCheckRule(files),
+  createCheckRule(processes),
+  createCheckRule(sessions, ({ groups, checks }) => [
     ...groups.flatMap((group) => {
       const neverUp = trackingOf(group.source).effects.filter(({ isNeverUp }) => isNeverUp);
-      return neverUp.map((effect) => countAsDown(group, effect));
+      return neverUp.map((effect) => countSessionAsDown(group, effect));
     }),
-    { diagnostics: checks.sessions.flatMap(({ variants: [first] }) => noticedLater(first?.definition)) },
+    {
+      diagnostics: checks.sessions.flatMap(({ variants: [first] }) =>
+        reportSlowerDetection(first?.definition),
+      ),
+    },
   ]),
-  checkRule(pings),
+  createCheckRule(pings),
 ];
 
 /**
  * Handles a BFD session that Keepalived never opens and that is therefore always down. With weight 0, it bans the group
  * from the node.
  */
-function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
+function countSessionAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
   const { name, node, from } = effect;
-  const { score, when } = conditionOf(effect);
+  const { score, when } = convertWeightToScore(effect);
   const isBanned = score === '-INFINITY' && when === 'down';
   const counts = isBanned
     ? `which bans ${id} from ${node}`
@@ -418,11 +437,11 @@ function countAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
   };
 }
 
-function noticedLater({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
+function reportSlowerDetection({ name, session, directive }: Partial<BfdInstance> = {}): Diagnostic | [] {
   if (!session) return [];
   return report(pacemakerFindings.bfdByPing, {
     summary: `bfd_instance ${name} becomes a ping of ${session.neighbor.text}`,
-    detail: `The BFD session noticed a failure after ${detectionMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
+    detail: `The BFD session noticed a failure after ${computeDetectionTimeMs(session)} ms. With its settings, the ping notices a failure within about 2 to 4 seconds. It does not test whether the neighbour forwards packets.`,
     at: directive?.directive.span,
     help: 'if that is too slow, run a BFD daemon such as that of FRR, and track a vrrp_script that queries it',
   });

@@ -18,12 +18,12 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import {
   checkKeyOf,
-  conditionOf,
-  configuredNodes,
+  convertWeightToScore,
   type Definition,
+  listConfiguredNodes,
   type ObjectCheck,
   partialExample,
-  rulesPerNode,
+  splitRulesByNode,
   type TrackEffect,
   trackingOf,
   type Variant,
@@ -89,7 +89,7 @@ function assignEntryOutcomes(
     ...trackingOf(source).effects.flatMap((effect) => {
       const check = effect.kind === kind && !effect.isNeverUp && checks.get(checkKeyOf(effect))?.check;
       if (!check || check.notCountedBy?.has(id) || check.spokenForIn?.has(id)) return [];
-      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${effectInWords(effect, states)}.`;
+      const rule = `This becomes a ${states ? 'location rule' : 'score'} of ${id}: ${describeEffect(effect, states)}.`;
       return assignEntryLineOutcomes(effect, group, {
         fate: fidelity,
         reason: entryReason?.(effect, id) ?? rule,
@@ -111,7 +111,7 @@ function assignOutcomesToDefinitions(
   const effects = groups.flatMap(({ source }) => trackingOf(source).effects);
   const neverUp = new Set(effects.flatMap(({ isNeverUp, name }) => (isNeverUp ? [name] : [])));
   return cluster.configurations.flatMap((configuration) => {
-    const checked = checkedObjects(configuration);
+    const checked = listObjectsOfHealthChecks(configuration);
     return kind.definedIn(configuration, []).flatMap((definition) => {
       const { name, directive } = definition;
       if (!directive) return [];
@@ -130,7 +130,7 @@ function assignOutcomesToDefinitions(
 }
 
 /** Returns the keys of the tracked files and BFD sessions that the health checks of real servers use. */
-function checkedObjects({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
+function listObjectsOfHealthChecks({ virtualServers }: NodeConfiguration): ReadonlySet<string> {
   const checkers = virtualServers.flatMap(({ realServers }) =>
     realServers.flatMap((realServer) => realServer.checkers),
   );
@@ -146,7 +146,10 @@ function checkedObjects({ virtualServers }: NodeConfiguration): ReadonlySet<stri
  * Reports the checks that two nodes define differently. A file that is tracked with several weights is reported only
  * once.
  */
-function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definition>[]): Diagnostic[] {
+function reportDifferingDefinitions(
+  { keyword }: CheckKind,
+  checks: readonly ObjectCheck<Definition>[],
+): Diagnostic[] {
   if (keyword === undefined) return [];
   return [...groupedBy(checks, ({ name }) => name)].flatMap(([name, [{ variants }]]) => {
     const [first, second] = variants;
@@ -164,11 +167,11 @@ function differing({ keyword }: CheckKind, checks: readonly ObjectCheck<Definiti
   });
 }
 
-function effectInWords({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
+function describeEffect({ name, weight, reverse }: TrackEffect, states: CheckKind['states']): string {
   if (!states && weight === 0) return `cannot run where ${name} ${reverse ? 'is 0' : 'is not 0'}`;
   if (!states)
     return `the value of ${name} times ${reverse ? -weight : weight} is added to the score; cannot run where that product is -254 or less`;
-  const { score, when } = conditionOf({ weight, reverse });
+  const { score, when } = convertWeightToScore({ weight, reverse });
   const state = `where ${name} ${states[when][2]}`;
   if (score === '-INFINITY') return `cannot run ${state}`;
   return `score ${score > 0 ? '+' : ''}${score} ${state}`;
@@ -244,7 +247,7 @@ type AttributeState = readonly [LocationRule['operation'], value: string, words:
  * Creates the mapping rule for one kind of tracked object.
  * @param besides returns further contributions of the same rule
  */
-export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
+export function createCheckRule(kind: CheckKind, besides: Rule['apply'] = () => []): Rule {
   return {
     name: kind.rule,
     sentence: kind.sentence,
@@ -252,14 +255,16 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
       const checks = kind.checksIn(context);
       const places = new Map(checks.map((check, place) => [check.key, { check, place }]));
       return [
-        ...checks.flatMap(({ variants }) => variants.map((variant) => watch(kind, variant, context.cluster))),
+        ...checks.flatMap(({ variants }) =>
+          variants.map((variant) => buildCheckClone(kind, variant, context.cluster)),
+        ),
         ...context.groups.map((group) => ({
-          constraints: weightRules(kind, group, places),
+          constraints: buildWeightRules(kind, group, places),
           outcomes: assignEntryOutcomes(kind, group, places),
         })),
         {
           outcomes: assignOutcomesToDefinitions(kind, checks, context),
-          diagnostics: differing(kind, checks),
+          diagnostics: reportDifferingDefinitions(kind, checks),
         },
         ...[besides(context)].flat(),
       ];
@@ -271,7 +276,11 @@ export function checkRule(kind: CheckKind, besides: Rule['apply'] = () => []): R
  * Builds the cloned agent for one variant of a check. The clone is banned from nodes that define the check differently
  * or do not need it.
  */
-function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, cluster: FailoverCluster) {
+function buildCheckClone(
+  { rule, noun, agent }: CheckKind,
+  variant: Variant<Definition>,
+  cluster: FailoverCluster,
+) {
   const { name } = variant.definition;
   const made = agent(variant.definition, variant.attribute);
   if (!made) return {};
@@ -294,11 +303,11 @@ function watch({ rule, noun, agent }: CheckKind, variant: Variant<Definition>, c
  */
 type PlacedChecks = ReadonlyMap<string, { readonly check: ObjectCheck<Definition>; readonly place: number }>;
 
-function weightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks): Constraint[] {
+function buildWeightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks): Constraint[] {
   const watched = trackingOf(group.source).watched.filter((effect) => effect.kind === kind.kind);
-  const nodes = configuredNodes(group);
+  const nodes = listConfiguredNodes(group);
   const rules = [...groupedBy(watched, ({ name }) => name).values()]
-    .flatMap((same) => rulesPerNode(nodes, same))
+    .flatMap((same) => splitRulesByNode(nodes, same))
     .flatMap((rule) => {
       const known = checks.get(checkKeyOf(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
@@ -311,11 +320,11 @@ function weightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChecks):
       .filter(({ nodes: own }, index) =>
         kind.hasOwnAttributes ? rule.node === undefined || own.includes(rule.node) : index === 0,
       )
-      .map((variant) => locationRule(kind, group.id, variant, rule)),
+      .map((variant) => buildLocationRule(kind, group.id, variant, rule)),
   );
 }
 
-function locationRule(
+function buildLocationRule(
   { rule, states, fidelity = 'equivalent' }: CheckKind,
   resource: string,
   { id: agent, attribute }: Variant<Definition>,
@@ -323,12 +332,12 @@ function locationRule(
 ): Constraint {
   const id = `${resource}-${agent}${node === undefined ? '' : `-${node}`}`;
   const onNode = node !== undefined && { node };
-  const why = effectInWords(effect, states);
+  const why = describeEffect(effect, states);
   if (!states) {
     const origin = createOrigin(rule, 'exact', why, effect.from);
     return { kind: 'score-attribute', id, resource, attribute, ...onNode, origin };
   }
-  const { score, when } = conditionOf(effect);
+  const { score, when } = convertWeightToScore(effect);
   const [operation, value] = states[when];
   const origin = createOrigin(rule, fidelity, why, effect.from);
   return { kind: 'rule', id, resource, score, attribute, operation, value, ...onNode, origin };

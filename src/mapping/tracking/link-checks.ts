@@ -5,7 +5,7 @@ import { assignOutcome, retriedAfterFailure } from '../contribution.ts';
 import type { Definition } from '../model/tracking.ts';
 import { chooseProfile } from '../profile.ts';
 import type { Rule } from '../rule.ts';
-import { type CheckKind, checkRule } from './check-rule.ts';
+import { type CheckKind, createCheckRule } from './check-rule.ts';
 
 /**
  * Each run of ethmonitor costs about 0.1 s of CPU time. With this interval, a VIP still moves within 5 s of a link
@@ -57,7 +57,7 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
   },
 };
 
-const untrackedOwnInterfaces: Rule['apply'] = ({ groups }) => ({
+const assignUntrackedInterfaceOutcomes: Rule['apply'] = ({ groups }) => ({
   outcomes: assignOutcome(
     groups.flatMap(({ source }) => configuredIn(source)).map((instance) => instance.tracksOwnInterface.from),
     'exact',
@@ -78,7 +78,7 @@ export const trackInterface: Rule = {
   sentence: common.sentence,
   apply(context) {
     const profile = chooseProfile(context.options);
-    const links = checkRule(linkChecks[profile], untrackedOwnInterfaces).apply(context);
+    const links = createCheckRule(linkChecks[profile], assignUntrackedInterfaceOutcomes).apply(context);
     return [...[links].flat(), { files: profile === 'fast' ? [watcherFile] : [] }];
   },
 };
