@@ -55,7 +55,9 @@ it('asks whether notify scripts in files run the service of a check, and says wh
     files: memoryTree({ 'lb1.conf': textWith('pidof haproxy', lines) }),
     options: {},
   });
-  expect(text.replaceAll('\n## ', ' ')).toMatch(both);
+  expect(text.replaceAll('\n## ', ' ')).toMatch(
+    /\/a\/start\.sh and \/a\/stop\.sh .*"clone".*follows: "?VI_1/,
+  );
 });
 
 it.each(['postgresql', 'postfix', 'openvpn'])('warns of %s, which may be a unit that never fails', (unit) => {

@@ -419,11 +419,8 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   const isStopped = (check: AnalysedCheck, unit: string) =>
     stoppedUnits.has(unit) || mayBeStoppedByNotifyScript(check, replaced);
   const { clones, staying } = convertChecksToClones(asking, isTaken, isStopped, ids);
-  const asked = matchChecksToServices(
-    asking,
-    (check) => [clones.get(check) ?? servicesOf(check)].flat(),
-    told,
-  );
+  const findFinalServices = (check: AnalysedCheck) => [clones.get(check) ?? servicesOf(check)].flat();
+  const asked = matchChecksToServices(asking, findFinalServices, told);
   const findGroupsByRole = indexGroupsByCheckRole(asked);
   const covered = asking.filter((check) => {
     const notCountedBy = findGroupsByRole(trackedObjectKey(check), 'member', 'needed-by');
