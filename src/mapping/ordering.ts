@@ -27,6 +27,7 @@ export function createOptionalStartOrder(first: string, second: string, origin: 
 export function colocateWithClone(
   colocation: Colocation,
   { form, vmacs, addresses }: MovingGroup,
+  cloneStartsAfterGroup = false,
 ): Required<Pick<Contribution, 'colocations' | 'orders'>> {
   const { resource: group, with: clone, origin } = colocation;
   const why = `the group leaves a node only after ${clone} has started on the next node`;
@@ -42,8 +43,9 @@ export function colocateWithClone(
     origin: { ...origin, why },
   };
   // An order on a group affects only starts and stops, so a migration needs its own order on the group's
-  // first member.
+  // first member. If the clone starts after the group, that order would form a cycle, which Pacemaker rejects.
+  const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
-    form === 'migrating' && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];
+    waitsForClone && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];
   return { colocations: [colocation], orders: [...migration, order] };
 }
