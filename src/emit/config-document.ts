@@ -27,7 +27,7 @@ import type {
 import type { BfdInstance } from '../keepalived/tracking/tracked-objects.ts';
 import { formatIpAddress, type IpAddress, type Network } from '../keepalived/words/ip-address.ts';
 import type { Setting } from '../keepalived/words/reading-log.ts';
-import { trackedByInstance } from '../mapping/model/tracking.ts';
+import { listEffectiveTrackEntries } from '../mapping/model/tracking.ts';
 import { visibleJson } from '../shell/quote-text.ts';
 
 /**
@@ -324,7 +324,7 @@ function instanceToJson(
       extraInterfacesAll: all,
     },
     tracksOwnInterface: instance.tracksOwnInterface.value,
-    ...trackListsToJson({ ...instance, ...trackedByInstance(instance, group) }),
+    ...trackListsToJson({ ...instance, ...listEffectiveTrackEntries(instance, group) }),
     syncGroup: group?.name ?? null,
     notifyScripts: instance.notifyScripts.map(notifyScriptToJson),
     ...pickSettingValues(instance, 'notifiesDeleted', 'notifiesPriorityChanges', 'smtpAlert'),

@@ -154,7 +154,7 @@ function findReasonToIgnoreEntry(
 }
 
 /** Returns the track_script and track_interface entries of an instance, without those that Keepalived ignores. */
-export function trackedByInstance(
+export function listEffectiveTrackEntries(
   instance: VrrpInstance,
   sync: SyncGroup | undefined,
 ): Pick<TrackLists, 'trackScripts' | 'trackInterfaces'> {
