@@ -3,14 +3,14 @@ import { type AgentName, agentBehind, agentPath, agentText } from '../../templat
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { type BoundDirective, childrenNamed, walkBound } from '../keepalived/words/bound-directive.ts';
-import { locationId } from '../plan/element-ids.ts';
+import { deriveLocationId } from '../plan/element-ids.ts';
 import {
+  buildOutcome,
   type Clone,
   type ClusterSettings,
   type Constraint,
   type FateInWords,
   type FateKind,
-  fateInWords,
   type LossKind,
   type Operation,
   type Origin,
@@ -106,7 +106,7 @@ export function assignOutcome<Kind extends FateKind>(
   reason: string,
   ...[wayOut = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
 ): RuleOutcome[] {
-  return attachOutcome(directives, fateInWords(kind, reason, wayOut));
+  return attachOutcome(directives, buildOutcome(kind, reason, wayOut));
 }
 
 export function attachOutcome(
@@ -210,7 +210,7 @@ export function banFromOtherNodes(
     .filter(({ name }) => !nodes.includes(name))
     .map(({ name: node }) => ({
       kind: 'avoids',
-      id: locationId(resource, node, '-INFINITY'),
+      id: deriveLocationId(resource, node, '-INFINITY'),
       resource,
       node,
       origin: originFor(node),

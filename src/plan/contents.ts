@@ -87,7 +87,7 @@ function findContents({ resources, instances, constraints }: PlanBody) {
  * migrate.sh inserts the secrets through a file at run time, because every user of the machine could read a command
  * line.
  */
-export function attributesOf(
+export function replaceSecretsWithPlaceholders(
   resource: string,
   parameters: readonly Parameter[],
 ): { readonly attributes: Readonly<Record<string, string>>; readonly secrets: readonly PlanSecret[] } {

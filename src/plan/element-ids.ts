@@ -17,7 +17,7 @@ export class ElementIds {
    * Reserves and returns an unused ID that resembles `wanted`. An XML ID starts with a letter or `_`, and contains only
    * letters, digits, `-`, `_` and `.`.
    */
-  take(wanted: string): string {
+  reserveId(wanted: string): string {
     const base = toValidXmlId(wanted);
     for (let number = this.next.get(base) ?? 1; ; number++) {
       const id = number === 1 ? base : `${base}-${number}`;
@@ -35,7 +35,7 @@ export class ElementIds {
    * Reserves and returns a node attribute name. It is unique even if two names differ only in characters that an
    * attribute name cannot contain.
    */
-  attribute(prefix: string, name: string): string {
+  reserveAttributeName(prefix: string, name: string): string {
     const base = toAttributeName(prefix, name);
     for (let number = this.nextAttribute.get(base) ?? 1; ; number++) {
       const attribute = number === 1 ? base : `${base}_${number}`;
@@ -91,7 +91,7 @@ export function makeRuleIdsUnique(
  * pcs overwrites an existing constraint with the same ID, so callers must avoid collisions such as `a-b` on `c` and `a`
  * on `b-c`.
  */
-export function locationId(resource: string, node: string, score: number | string): string {
+export function deriveLocationId(resource: string, node: string, score: number | string): string {
   // pcs drops the characters that an XML ID cannot contain, so this function does the same.
   return `location-${resource}-${node}-${score}`.replace(/[^A-Za-z0-9_.-]/g, '');
 }

@@ -294,7 +294,7 @@ export type Fate = Place &
   };
 
 /** Builds an outcome with its reason. The workaround is included only if the outcome is approximate or manual. */
-export function fateInWords(fate: FateKind, reason: string, wayOut: string): FateInWords {
+export function buildOutcome(fate: FateKind, reason: string, wayOut: string): FateInWords {
   return needsWorkaround(fate) ? { fate, reason, wayOut } : { fate, reason };
 }
 

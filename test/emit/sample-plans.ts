@@ -1,10 +1,10 @@
 import { completePlan } from '../../src/emit/commands.ts';
 import { joinArguments } from '../../src/mapping/script-arguments.ts';
-import { locationId } from '../../src/plan/element-ids.ts';
+import { deriveLocationId } from '../../src/plan/element-ids.ts';
 import {
+  buildOutcome,
   type Constraint,
   type Fate,
-  fateInWords,
   type Origin,
   type Plan,
   type PlanBody,
@@ -25,10 +25,10 @@ const origin = (why: string, file = 'lb1.conf', line = 7): Origin => ({
   from: [place(file, line)],
 });
 
-const buildOutcome = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
+const buildSampleOutcome = (kind: Fate['fate'], path: string, reason: string, line = 4): Fate => ({
   ...place('lb1.conf', line),
   path,
-  ...fateInWords(kind, reason, 'Do it manually, or live without it.'),
+  ...buildOutcome(kind, reason, 'Do it manually, or live without it.'),
   rule: 'sample',
 });
 
@@ -121,8 +121,8 @@ function constraintsOf({ name, scores }: SampleInstance): Constraint[] {
     const why = score === null ? `${node} has no ${name}` : `priority ${score} on ${node}`;
     const common = { resource: name, node, origin: origin(why, `${node}.conf`, 12) };
     return score === null
-      ? { kind: 'avoids', id: locationId(name, node, '-INFINITY'), ...common }
-      : { kind: 'prefers', id: locationId(name, node, score), score, ...common };
+      ? { kind: 'avoids', id: deriveLocationId(name, node, '-INFINITY'), ...common }
+      : { kind: 'prefers', id: deriveLocationId(name, node, score), score, ...common };
   });
 }
 
@@ -176,8 +176,8 @@ function planOf({
     manualSteps: more.manualSteps ?? [],
     secrets: [],
     fates: more.fates ?? [
-      buildOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
-      buildOutcome('not-needed', 'vrrp_instance VI_1/authentication', 'Corosync encrypts', 20),
+      buildSampleOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
+      buildSampleOutcome('not-needed', 'vrrp_instance VI_1/authentication', 'Corosync encrypts', 20),
     ],
   });
 }
@@ -303,9 +303,14 @@ const pair = planOf({
       },
     ],
     fates: [
-      buildOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
-      buildOutcome('approximate', 'vrrp_instance VI_1/preempt_delay', 'comes back at once', 15),
-      buildOutcome('manual', 'vrrp_instance VI_1/notify_master', 'the script must be moved manually', 31),
+      buildSampleOutcome('exact', 'vrrp_instance VI_1/priority', 'the score of the group on this node'),
+      buildSampleOutcome('approximate', 'vrrp_instance VI_1/preempt_delay', 'comes back at once', 15),
+      buildSampleOutcome(
+        'manual',
+        'vrrp_instance VI_1/notify_master',
+        'the script must be moved manually',
+        31,
+      ),
     ],
   },
 });
@@ -578,7 +583,7 @@ const hostile = planOf({
       },
     ],
     manualSteps: hostileTexts.map((text) => ({ title: text, instruction: text, when: 'before', from: [] })),
-    fates: hostileTexts.map((text) => buildOutcome('manual', `vrrp_script ${text}`, text)),
+    fates: hostileTexts.map((text) => buildSampleOutcome('manual', `vrrp_script ${text}`, text)),
   },
 });
 

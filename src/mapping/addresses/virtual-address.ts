@@ -181,7 +181,7 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
       .flatMap((list) =>
         list.map((moving, index) => {
           if (index % maxAddressesPerResource === 0)
-            id = ids.take(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
+            id = ids.reserveId(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
           return [moving, id] as const;
         }),
       ),

@@ -3,7 +3,7 @@ import { fenceKinds } from '../../companion/choices.ts';
 import type { CompanionFencing, FenceDevice, FencedNode } from '../../companion/fencing.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { Service } from '../../companion/services.ts';
-import { attributesOf } from '../../plan/contents.ts';
+import { replaceSecretsWithPlaceholders } from '../../plan/contents.ts';
 import type { ClusterSettings, ManualStep, Origin, PlanSecret, Primitive } from '../../plan/plan.ts';
 import { type Contribution, createOrigin, createPrimitive, placesOf } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -145,7 +145,7 @@ function buildDevice(
   { name, kind, agent, nodes, parameters, delay, monitor = '60s' }: FenceDevice,
   added: ReturnType<typeof chooseFencingDelay>,
 ): { readonly resource: Primitive; readonly secrets: readonly PlanSecret[] } {
-  const { attributes, secrets } = attributesOf(name.value, parameters);
+  const { attributes, secrets } = replaceSecretsWithPlaceholders(name.value, parameters);
   const presets = kind === undefined ? {} : fenceKinds[kind].presets;
   const program = kind === undefined ? (agent?.value ?? '') : fenceKinds[kind].agent;
   const waits = delay ? { pcmk_delay_base: delay.value } : added ? { [added]: usualDelay } : {};

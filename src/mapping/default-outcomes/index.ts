@@ -1,4 +1,4 @@
-import { type FateInWords, type FateKind, fateInWords, fateKinds, type PlanBody } from '../../plan/plan.ts';
+import { buildOutcome, type FateInWords, type FateKind, fateKinds, type PlanBody } from '../../plan/plan.ts';
 import { addressOutcomes } from './addresses.ts';
 import { daemonOutcomes } from './daemon.ts';
 import { electionOutcomes } from './election.ts';
@@ -53,7 +53,7 @@ export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
  */
 export function defaultOutcomeOf(path: readonly string[], names = genericNames): FateInWords {
   const { kind, reason, workaround = '' } = findEntry(path);
-  return fateInWords(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
+  return buildOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
 }
 
 /** Returns the workaround of a keyword's default outcome, for rules that recommend the same. */

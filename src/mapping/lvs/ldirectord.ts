@@ -28,7 +28,7 @@ export const ldirectord: Rule = {
     const serving = cluster.configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     if (options.lvs !== 'ldirectord' || serving.length === 0) return {};
     const agent = createPrimitive({
-      id: ids.take('ldirectord'),
+      id: ids.reserveId('ldirectord'),
       agent: 'ocf:heartbeat:ldirectord',
       attributes: { configfile: ldirectordFilePath },
       // These intervals and timeouts are the ones that the agent advertises in its metadata.

@@ -107,7 +107,7 @@ export function buildMovingGroups(
     (group) =>
       group.instances.some(({ addresses }) => addresses.length > 0) || hasStateActions(group, nodesWithFifo),
   );
-  const named = holding.map((source) => ({ source, id: ids.take(source.name) }));
+  const named = holding.map((source) => ({ source, id: ids.reserveId(source.name) }));
   const holders = new Map<string, Holder[]>();
   const onSeveral = new Set<string>();
   const made = new Map(
@@ -136,7 +136,7 @@ export function buildMovingGroups(
         // If the interface name differs between nodes, the id uses the alphabetically first name, so that the
         // order of the nodes does not matter.
         const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
-        return [{ id: ids.take(`vip-${address.first.address.text}${place}`), address, ...moving }];
+        return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
       if (kept) vmacs.push(...createVmacIfUsed(own, instance, kept, ids));
       return own;
@@ -190,7 +190,7 @@ function createVmacIfUsed(
   if (on.length === 0) return [];
   const [name = 'vmac'] = Object.values(kept.interfaces);
   const families = [...new Set(on.map(({ address }) => address.first.address.family))].sort();
-  return [{ id: ids.take(`vmac-${name}`), instance, families, ...kept }];
+  return [{ id: ids.reserveId(`vmac-${name}`), instance, families, ...kept }];
 }
 
 /**

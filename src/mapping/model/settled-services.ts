@@ -198,7 +198,7 @@ function convertChecksToClones(
     if (why) return [{ ...check, unit, why } as const];
     own.add(unit);
     clones.set(check, {
-      service: createCloneForCheck(check, unit, ids.take(unit), at),
+      service: createCloneForCheck(check, unit, ids.reserveId(unit), at),
       unit,
       isGuess: false,
     });
@@ -361,7 +361,7 @@ function convertNotifyScriptsToServices(
     const lines = scripts.map(({ from }) => from);
     const origin = createOrigin('notified-service', 'equivalent', why, lines);
     return {
-      ...createServiceForUnit(ids.take(unit), at, { unit, nodes: home.nodes, origin }),
+      ...createServiceForUnit(ids.reserveId(unit), at, { unit, nodes: home.nodes, origin }),
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],

@@ -50,7 +50,7 @@ function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: R
   if (words === undefined) return undefined;
   const lines = having.map(({ line }) => line);
   const resource = createPrimitive({
-    id: ids.take(name),
+    id: ids.reserveId(name),
     agent: `ocf:kp2pcm:${name}`,
     attributes: { [parameter]: words },
     origin: createOrigin(name, 'equivalent', does, lines),

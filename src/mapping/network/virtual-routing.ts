@@ -359,7 +359,7 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
     const from = same.map(({ entry }) => entry.from);
     const tracked = same.some(({ entry }) => entry.tracked);
     const resource = createPrimitive({
-      id: ids.take(id),
+      id: ids.reserveId(id),
       agent: isPlain ? 'ocf:heartbeat:Route' : ownAgent,
       attributes: isPlain
         ? plain

@@ -219,10 +219,10 @@ function buildAlert(
     ...ofNodes,
   };
   return {
-    id: ids.take('mail'),
+    id: ids.reserveId('mail'),
     path: mailAlertPath,
     options: Object.fromEntries(Object.entries(options).filter(([, value]) => value !== '')),
-    recipients: recipients.map(({ address }) => ({ id: ids.take('mail-recipient'), value: address })),
+    recipients: recipients.map(({ address }) => ({ id: ids.reserveId('mail-recipient'), value: address })),
     origin: createOrigin(name, 'approximate', 'sends mail when a group starts or stops on a node', [
       ...configurations.flatMap(findSmtpAlertLines).filter(isTurnedOn),
       ...recipients.map(({ from }) => from),

@@ -54,8 +54,8 @@ export const notify: Rule<PlacementContext> = {
 
 function buildNotifyResources(owner: NotifyOwner, context: PlacementContext): Contribution {
   const { cluster, ids, options, constraints } = context;
-  const id = ids.take(`notify-${owner.name}`);
-  const member = ids.take(`master-${owner.name}`);
+  const id = ids.reserveId(`notify-${owner.name}`);
+  const member = ids.reserveId(`master-${owner.name}`);
   const { group } = owner;
   const lines = owner.members.flatMap(({ configured }) => configured.scripts.map(({ from }) => from));
   const watched = buildServiceRulesForNotify(owner.group, id, context.services);
@@ -230,7 +230,7 @@ function buildFifo(
   { cluster, ids }: RuleContext,
 ): Contribution {
   const [{ attributes, path, hasReader }] = variant;
-  const id = ids.take(`fifo-${path.replace(/^.*\//, '')}`);
+  const id = ids.reserveId(`fifo-${path.replace(/^.*\//, '')}`);
   const lines = variant.flatMap((fifo) => fifo.lines);
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
   const origin = createOrigin(fifoRuleName, 'equivalent', why, lines);

@@ -180,7 +180,7 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
   const { id, source } = group;
   const { cluster, ids } = context;
   const lines = configuredIn(source).map(({ preemptDelayMs }) => preemptDelayMs.from);
-  const attribute = ids.attribute('kp_wait', id);
+  const attribute = ids.reserveAttributeName('kp_wait', id);
   const addresses = group.addresses.map(({ address }) => address.first.address.text).join(' ');
   const rules = context.constraints.filter(({ resource }) => resource === id);
   const watching = waits.map(({ node, delayS }) => {
@@ -198,7 +198,7 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
         ? `${attribute} is 1 for ${delayS} s after a start or FAULT, then 0`
         : `${attribute} is always 0, because these nodes have no preempt_delay`;
     const agent = createPrimitive({
-      id: ids.take(`wait-${id}${place === 0 ? '' : `-${first}`}`),
+      id: ids.reserveId(`wait-${id}${place === 0 ? '' : `-${first}`}`),
       agent: 'ocf:kp2pcm:preempt-delay',
       attributes: {
         name: attribute,

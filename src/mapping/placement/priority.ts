@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { configuredIn, membersOf } from '../../cluster/failover-cluster.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
-import { locationId } from '../../plan/element-ids.ts';
+import { deriveLocationId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
 import { assignOutcome, banFromOtherNodes, createOrigin, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -26,7 +26,7 @@ export const priority: Rule = {
         const fidelity = group.following ? 'equivalent' : instance ? 'exact' : 'approximate';
         return {
           kind: 'prefers',
-          id: locationId(group.id, node, score),
+          id: deriveLocationId(group.id, node, score),
           resource: group.id,
           node,
           score,

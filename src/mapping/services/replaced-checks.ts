@@ -2,7 +2,7 @@ import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { groupedBy } from '../../../grammar/source/grouped.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
-import { type FateInWords, fateInWords } from '../../plan/plan.ts';
+import { buildOutcome, type FateInWords } from '../../plan/plan.ts';
 import { type Contribution, formatNodeNames, type RuleOutcome } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
@@ -107,7 +107,7 @@ function assignCoveredEntryOutcomes({
   score,
   weight,
 }: AskedService): RuleOutcome[] {
-  const words = fateInWords(
+  const words = buildOutcome(
     score === weight ? 'equivalent' : 'approximate',
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
     `keepalived.conf has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
@@ -207,7 +207,7 @@ function describeHowToClone({ service: { name, what, found }, unit }: AskedServi
 }
 
 function describeDefaultNfsInterval(id: string): FateInWords {
-  return fateInWords(
+  return buildOutcome(
     'approximate',
     `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
     `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
@@ -225,7 +225,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
   const { place, what } = service;
   const startsFirst = place.kind === 'follows' && place.start === 'before' && what.kind !== 'ganesha';
   const withoutService = startsFirst ? 'the VIPs are down too' : 'the VIPs stay up without it';
-  const entry = fateInWords('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
+  const entry = buildOutcome('approximate', `${id} is a member of ${group.id}. ${failing}`, patient);
   return {
     outcomes: [
       ...assignServiceOutcomes(isSpeaking ? definitions : [], {
@@ -260,7 +260,7 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
   const drawn = `${instance} ${isHard ? 'can only run' : 'prefers to run'}`;
   const asks = `${name} ${isGuess ? 'seems to test' : 'tests'}`;
   const clone = describeHowToClone(found).replace(/^./, (first) => first.toUpperCase());
-  const entry = fateInWords(
+  const entry = buildOutcome(
     'approximate',
     `This becomes location rules of ${group.id}, as for any check. But ${asks} ${id}, which runs only where ${place} is active${isOwn ? '' : `, so ${drawn} there too`}. With Keepalived, ${id} ran on every node.`,
     `${clone}. List the instances that need it under \`needed-by\`${isOwn ? `. Or remove ${name} from ${instance}, because the cluster monitors ${id} itself` : ''}. Then translate again.`,

@@ -9,7 +9,7 @@ import type {
   TrackedFile,
   TrackedProcess,
 } from '../../keepalived/tracking/tracked-objects.ts';
-import { attributePrefixes, type ElementIds, locationId } from '../../plan/element-ids.ts';
+import { attributePrefixes, deriveLocationId, type ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile, Constraint } from '../../plan/plan.ts';
 import { assignOutcome, type Contribution, createOrigin, retriedAfterFailure } from '../contribution.ts';
 import { defaultWorkaroundOf } from '../default-outcomes/index.ts';
@@ -353,13 +353,13 @@ function buildChecksOfKind<One extends Definition>(
         ? [{ node, definition: { ...definition, weight, reverse } }]
         : [];
     });
-    const attribute = ids.attribute(kind.attributePrefix ?? prefix, name);
+    const attribute = ids.reserveAttributeName(kind.attributePrefix ?? prefix, name);
     const variants = groupNodesByAgent(kind, found).map((variant, index): Variant<One> => {
       const id = `${prefix.replace('kp_', '')}-${name}`;
       return {
         ...variant,
-        id: ids.take(index === 0 ? id : `${id}-${variant.nodes[0]}`),
-        attribute: index > 0 && kind.hasOwnAttributes ? ids.attribute(prefix, name) : attribute,
+        id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
+        attribute: index > 0 && kind.hasOwnAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
         // Nodes whose configuration file was not given run the first variant.
         nodes: index === 0 ? [...variant.nodes, ...undescribed] : variant.nodes,
       };
@@ -431,7 +431,7 @@ function countSessionAsDown(group: MovingGroup, effect: TrackEffect): Contributi
   const origin = createOrigin('track-bfd', 'exact', `the BFD session ${name} is never up on this node`, from);
   return {
     constraints: isBanned
-      ? [{ kind: 'avoids', id: locationId(id, node, score), resource: id, node, origin }]
+      ? [{ kind: 'avoids', id: deriveLocationId(id, node, score), resource: id, node, origin }]
       : [],
     outcomes: assignEntryLineOutcomes(effect, group, { fate: 'exact', reason }),
   };
