@@ -8,7 +8,7 @@ import type { RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
 
-/** Reports disks and NFS servers that the scripts manage, and gives outcomes to the scripts that services replace. */
+/** Reports the disks and NFS servers that notify scripts manage, and records an outcome for each replaced script. */
 export function reportStorage(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
   return {
@@ -16,27 +16,27 @@ export function reportStorage(context: RuleContext): Contribution {
       assignOutcome(
         [script.from],
         'equivalent',
-        `The script only manages the storage of ${services.join(' and ')}. The cluster starts that before the VIPs of ${group.id} and stops it after them.`,
+        `The script only manages the storage of ${services.join(' and ')}. The cluster starts this storage before the VIPs of ${group.id} and stops it after them.`,
       ),
     ),
     diagnostics: [
       ...[...groupedBy(storageScripts, ({ group }) => group).values()].map(([first]) =>
-        reportReplaced(first),
+        reportReplacedScripts(first),
       ),
-      ...context.groups.flatMap((group) => reportUnmanaged(group, context)),
+      ...context.groups.flatMap((group) => reportUnmanagedStorage(group, context)),
     ],
   };
 }
 
-function reportReplaced({ script, group, services }: StorageScript): Diagnostic {
+function reportReplacedScripts({ script, group, services }: StorageScript): Diagnostic {
   return report(storageFindings.storageScriptsReplaced, {
-    summary: `${services.join(' and ')} of kp2pcm.yaml replaces the notify scripts of ${group.source.name} that manage its storage`,
+    summary: `kp2pcm.yaml replaces the notify scripts of ${group.source.name} that manage the storage of ${services.join(' and ')}`,
     detail: 'The cluster does not run these scripts. Leave them in keepalived.conf for a rollback.',
     at: script.from.directive.span,
   });
 }
 
-function reportUnmanaged(group: MovingGroup, context: RuleContext): Diagnostic[] {
+function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagnostic[] {
   const { name } = group.source;
   const { all } = context.services;
   const { disks, nfsLine } = findStorage(group, context.cluster);
