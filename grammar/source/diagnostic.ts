@@ -117,7 +117,7 @@ export interface ReportDetails {
 }
 
 /** The `after` sentence for a problem that the migrated cluster still has. */
-export const sameAfterMigration = 'After the migration it is the same.';
+export const sameAfterMigration = 'The migration does not change this.';
 
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
   const { summary, after = sameAfterMigration, at, notes, help, suggestion } = details;

@@ -1,4 +1,4 @@
-# This part serves only clusters that were migrated by releases before 0.3.0, or with --plain. They have one state
+# This part serves only clusters that were migrated by releases before 0.3.0, or by plain scripts. They have one state
 # directory for each plan. A first migration calls none of these functions.
 
 # Prints the modification time in place of a serial number, so that the directory counts as the newest unless retired.

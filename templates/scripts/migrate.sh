@@ -41,7 +41,7 @@ confirm_before_changes() {
     question+=" The cluster will keep running during the change."
   elif is_step_selected cutover; then
     question+=" Keepalived will be stopped on all nodes, and Pacemaker will take over the VIPs."
-    question+=" This takes about $((20 + ${#resources[@]} / 5)) seconds. There are no further questions."
+    question+=" This takes about a minute, or longer with many VIPs. There are no further questions."
   fi
   if is_step_selected cluster; then
     report_name_and_token

@@ -51,5 +51,5 @@ it('a service is to be installed only where its group can run', () => {
     },
   );
   const step = plan?.manualSteps.find(({ title }) => title === 'Move app to the cluster');
-  expect(step?.instruction).toMatch(/^Install and configure it on n1 and n3, /);
+  expect(step?.instruction).toMatch(/^Install and configure the service on n1 and n3, /);
 });

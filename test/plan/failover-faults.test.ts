@@ -25,7 +25,7 @@ it('one word in a finding makes its messages faults of today, each once, with wh
   ];
   const faults = listExistingProblems(mergeDuplicateProblems(messages));
   expect(faults.map(({ detail, from }) => [detail, from.map(({ file }) => file)])).toEqual([
-    ['It moves nothing. After the migration it is the same.', ['lb1.conf', 'lb2.conf']],
+    ['It moves nothing. The migration does not change this.', ['lb1.conf', 'lb2.conf']],
     ['It moves nothing. After the migration it is alive.', []],
   ]);
 });
@@ -50,7 +50,7 @@ it('what is wrong with today’s failover is the first thing that MIGRATION.md s
   const pair = vrrpPair({ before: check, lines: 'track_script {\nchk\n}' });
   const firstPoint = (plan?: Plan) => /^- .*$/m.exec(plan ? emitReport(plan).text : '')?.[0];
   expect(firstPoint(translateNodes(pair).plan)).toMatch(
-    /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* After the migration it is the same\. To fix it: .*lb1\.conf/,
+    /^- \[ \] \*\*Existing problem: vrrp_script chk never moves VI_1 away from lb1\.\*\* .* The migration does not change this\. Fix: .*lb1\.conf/,
   );
   const companion = companionOf('accepted:\n  - message: KP390\n    reason: a test\n');
   expect(firstPoint(translateNodes(pair, { companion }).plan)).not.toContain('Existing problem');

@@ -138,7 +138,7 @@ function reportCheckBecomesService(
 function describeScriptFiles(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
   if (files.length === 0) return '';
-  return ` Check whether ${files.join(' and ')} stop or restart ${unit}. If they do, remove those commands. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
+  return ` Remove any command in ${files.join(' and ')} that stops or restarts ${unit}. If ${unit} should run on the active node only, make it a service in kp2pcm.yaml with follows: ${group.source.name} instead of a clone.`;
 }
 
 function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedService[]]): Diagnostic {
