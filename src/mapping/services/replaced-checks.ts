@@ -110,7 +110,7 @@ function assignCoveredEntryOutcomes({
   const words = buildOutcome(
     score === weight ? 'equivalent' : 'approximate',
     `${group.id} is colocated with ${name.value}-clone, with the score ${score}${found ? '' : ', as set in kp2pcm.yaml'}.`,
-    `keepalived.conf has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
+    `In keepalived.conf, the check has ${weight === 'INFINITY' ? 'weight 0, which corresponds to the score INFINITY' : `the weight ${weight}`}. To keep the same effect, write that value under needed-by of ${name.value}.`,
   );
   return effects.flatMap((effect) => assignEntryLineOutcomes(effect, group, words));
 }
