@@ -28,7 +28,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     const includes = absoluteIncludes && { absoluteIncludes };
     const reading = readNode({ path, configId: name, files, release, ...includes });
     const { value: text } = reading;
-    // If the reader reports an error, the text that it returns is incomplete.
+    // The messages from reading the node's files. If one of them is an error, the configuration text is incomplete.
     const unread = limitMessages(reading.diagnostics);
     // None of the node's files could be read.
     if (text.sources.size === 0) return { name, path, text, unread, diagnostics: [] };
@@ -68,7 +68,7 @@ export function readNodes({ nodes, files, options }: TranslateInput) {
     readerLines,
     configurations,
     unread,
-    /** All messages that do not depend on a comparison between the nodes. */
+    /** The messages about each node's own configuration. Differences between the nodes are reported later. */
     diagnostics: [
       ...unread,
       ...readings.flatMap(({ diagnostics }) => diagnostics),
@@ -98,8 +98,8 @@ function createScriptReader({ path, absoluteIncludes }: NodeInput, files: FileTr
 }
 
 /**
- * Reads a file, or returns undefined if that throws. A library user's file tree may throw for any file that is not a
- * configuration.
+ * Reads a file, or returns undefined if reading throws. A program that uses kp2pcm as a library may supply a FileTree
+ * that throws for anything but configuration files.
  */
 function readIfPossible(files: FileTree, name: string) {
   try {
@@ -112,8 +112,8 @@ function readIfPossible(files: FileTree, name: string) {
 type Reading = Pick<NodeInput, 'name' | 'path'> & { readonly text: NodeText };
 
 /**
- * Reports included files that several nodes read from the same copy. One message covers all of them, because they
- * usually come from one directory.
+ * Warns if several nodes include the same local copy of a file, although the file may differ between the real nodes.
+ * One warning covers all such files, because they usually come from one directory.
  */
 function reportSharedIncludes(nodes: readonly Reading[]): Diagnostic | [] {
   const mains = new Set(nodes.map(({ path }) => path));

@@ -60,7 +60,7 @@ function createSecretMasker(secrets: ReadonlySet<string>): (line: string) => str
 }
 
 /**
- * Secrets shorter than this are not searched for. Masking them everywhere would hide much of the file and protect
- * nothing.
+ * Passwords shorter than this are not searched for in other lines of the configuration. Masking every occurrence of so
+ * short a text would hide much of the file and protect nothing.
  */
 const shortestSecret = 4;

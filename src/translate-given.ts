@@ -21,8 +21,8 @@ export interface ReadSettings {
 }
 
 /**
- * Translates the configurations of a cluster together with its kp2pcm.yaml. Unlike `translate`, this function also
- * validates the node names, and rejects a file that is probably the wrong one.
+ * Translates the Keepalived configurations of a cluster together with its kp2pcm.yaml. Unlike `translate`, this
+ * function also validates the node names, and rejects a node whose file unexpectedly has no vrrp_instance.
  */
 export function translateGiven(
   input: TranslateInput,
@@ -38,7 +38,8 @@ export function translateGiven(
   const translation = rejectNodesWithoutInstance(pure({ ...input, options }), input.nodes, bystander);
   if (!read) return translation;
   const sources = [...translation.sources, ...read.sources];
-  // If kp2pcm.yaml has errors, only the errors of the configurations are reported.
+  // If kp2pcm.yaml has errors, report them with the errors in keepalived.conf, and drop the warnings about
+  // keepalived.conf.
   if (!read.companion) {
     const errors = translation.diagnostics.filter(({ severity }) => severity === 'error');
     return { diagnostics: sortDiagnostics([...errors, ...read.diagnostics]), sources };
@@ -55,9 +56,10 @@ export function translateGiven(
 }
 
 /**
- * Rejects a node that has no vrrp_instance while other nodes have one. Usually its file is wrong, and the plan would
- * keep all VIPs off that node.
- * The node is accepted if --bystander names it, or if its file is intact and two other nodes have every instance.
+ * Rejects a node that has no vrrp_instance while other nodes have one, because the user probably gave the wrong file.
+ * The plan would keep all VIPs off that node.
+ * The node is accepted if --bystander names it. It is also accepted if its file is undamaged and two other nodes have
+ * every instance.
  */
 function rejectNodesWithoutInstance(
   translation: Translation,
@@ -79,7 +81,8 @@ function rejectNodesWithoutInstance(
   const problems = idle.map((node) => reportNodeWithoutInstance(node, translation));
   const named = new Set(problems.flatMap(({ notes }) => notes.map(({ at }) => at)));
   const lost = translation.diagnostics.filter(({ code, at }) => missingIncludes.has(code) && !named.has(at));
-  // The remaining messages are dropped, because they describe a plan that will not be written.
+  // Besides the errors, keep only the warnings about missing includes and about several clusters. The other messages
+  // describe a plan that will not be written.
   const several = translation.diagnostics.filter(isAboutSeveralClusters);
   return { ...refused, diagnostics: [...several, ...sortDiagnostics([...problems, ...lost])] };
 }
@@ -102,8 +105,8 @@ const damagedFileCodes = codesOf(
 );
 
 /**
- * True if a file has directives, and neither the file nor its includes are missing, truncated or contain unknown
- * keywords.
+ * True if a keepalived.conf is not empty, and neither it nor its included files are missing, truncated or contain
+ * unknown keywords.
  */
 function isFileIntact(
   path: string,
@@ -119,7 +122,10 @@ function isFileIntact(
   );
 }
 
-/** Adds the probable cause to error KP201, which reports for the first file that no node has a vrrp_instance. */
+/**
+ * Adds the probable cause to the error that no node has a vrrp_instance (KP201). Only the first node's file is
+ * examined.
+ */
 function addCauseOfMissingInstance(translation: Translation, [first]: readonly NodeInput[]): Translation {
   if (!first) return translation;
   const mistake = findInstanceLineMistake(first.path, translation);
@@ -153,8 +159,8 @@ function findInstanceLineMistake(
 }
 
 /**
- * Merges the error "no vrrp_instance" with the warning about the mistake that caused it. The mistake becomes the first
- * line.
+ * Merges the error "no vrrp_instance" with the warning about the mistake that caused the error. The result is an error
+ * that begins with the text of the warning.
  */
 function mergeErrorWithMistake(error: Diagnostic, mistake: Diagnostic): Diagnostic {
   const detail = [mistake.detail, `${error.summary}.`].filter((text) => text !== undefined).join(' ');
@@ -162,8 +168,8 @@ function mergeErrorWithMistake(error: Diagnostic, mistake: Diagnostic): Diagnost
 }
 
 /**
- * Explains why a file has no vrrp_instance. Returns undefined if the file has other blocks and may therefore be
- * intentional.
+ * Explains why a keepalived.conf has no vrrp_instance, for example because the file is empty. Returns undefined if the
+ * file has other blocks, since the omission may then be intended.
  */
 function explainMissingInstance(path: string, { sources, diagnostics }: Translation): string | undefined {
   if (findMissingIncludes(path, diagnostics).length > 0) return 'Its included files were not found.';

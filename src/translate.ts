@@ -32,7 +32,7 @@ export function translate(input: TranslateInput): Translation {
   // If a file was read only in part, report only the read errors. Other messages about that file would be misleading.
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread), sources };
   const cluster = joinConfigurations(nodes, configurations);
-  // The warning about several clusters is listed first, because most other messages follow from it.
+  // If the hosts look like several clusters, that warning is listed first, because it explains most other messages.
   const several = reportSeveralClusters(nodes, configurations);
   const planned = buildPlan(cluster.value, readerLines, options);
   const body = planned.value;
@@ -62,7 +62,7 @@ export function translate(input: TranslateInput): Translation {
     const signed = faults.length > 0 ? { ...plan, faults } : plan;
     return { plan: signed, elections, diagnostics: diagnosed, sources };
   }
-  // There is no plan, so warnings about the plan's assumptions and approximations are dropped.
+  // The translation has failed, so warnings about the assumptions and approximations of the migration plan are dropped.
   const errors = ofTheCluster.filter(isError);
   return {
     diagnostics: [
@@ -75,7 +75,7 @@ export function translate(input: TranslateInput): Translation {
 
 /** The configuration of each node, without a translation. */
 export interface Description extends Pick<Translation, 'diagnostics' | 'sources'> {
-  /** Absent when a diagnostic is an error. */
+  /** The parsed configurations of all nodes. Absent if reading them gave an error. */
   readonly document?: ConfigDocument;
 }
 
@@ -97,8 +97,8 @@ export function describeNodes(input: TranslateInput): Description {
 }
 
 /**
- * If a misplaced brace or block leaves no VIPs to translate, points the error "no VIPs" at that mistake. After a
- * surplus closing brace, the error is dropped.
+ * Makes the error "no VIPs" point at the misplaced brace or block that caused it. If the cause is a surplus closing
+ * brace, which has its own message, the error is dropped.
  */
 function moveErrorsToCause(errors: readonly Diagnostic[], said: readonly Diagnostic[]): Diagnostic[] {
   const isStrayBrace = ({ code }: Diagnostic) => code === parserFindings.strayClose.code;
@@ -113,7 +113,7 @@ const isError = ({ severity }: Diagnostic) => severity === 'error';
 
 /** A draft of kp2pcm.yaml. */
 export interface Draft extends Pick<Translation, 'diagnostics' | 'sources'> {
-  /** Absent when a diagnostic is an error. */
+  /** The text of the drafted kp2pcm.yaml. Absent if the Keepalived configurations have an error. */
   readonly text?: string;
 }
 
@@ -122,7 +122,7 @@ export function initCompanion(input: TranslateInput): Draft {
   const { configurations, readerLines, unread, diagnostics, sources } = readNodes(input);
   if (hasErrors(unread)) return { diagnostics: sortAndDeduplicate(unread).filter(isError), sources };
   const cluster = joinConfigurations(input.nodes, configurations);
-  // A draft does not need the warnings about the configurations, so only errors are reported.
+  // `kp2pcm init` only drafts kp2pcm.yaml, so it reports the errors in keepalived.conf but not the warnings.
   const errors = sortAndDeduplicate([...diagnostics, ...cluster.diagnostics]).filter(isError);
   if (errors.length > 0) return { diagnostics: errors, sources };
   const { value: plan } = buildPlan(cluster.value, readerLines, input.options);

@@ -12,16 +12,19 @@ import type { AgentProfile, Plan } from './plan/plan.ts';
 export interface NodeInput {
   /** The node's name in the cluster, and the config-id for `@id` lines. */
   readonly name: string;
-  /** The path of the node's main configuration file in the file tree. */
+  /** The path of the node's keepalived.conf within `TranslateInput.files`. */
   readonly path: string;
-  /** The path of the same file as the user would type it on the command line. Defaults to `path`. */
+  /** The path of the node's keepalived.conf as the user would type it on the command line. Defaults to `path`. */
   readonly givenAs?: string;
   /**
-   * False if the user did not give the node name. The name is then an assumption, and a variable that can be edited in
-   * the scripts.
+   * False if the user did not give the node's name. kp2pcm then assumes a name, and the generated scripts keep it in a
+   * variable that the user can edit.
    */
   readonly named: boolean;
-  /** How absolute paths in the node's include lines are resolved. By default, they are paths in the file tree. */
+  /**
+   * How absolute paths in the node's include lines are resolved. By default, they are looked up in
+   * `TranslateInput.files`.
+   */
   readonly absoluteIncludes?: AbsoluteIncludes;
 }
 
@@ -54,17 +57,20 @@ export interface TranslateOptions {
    * virtual MAC address.
    */
   readonly vmac?: VmacKeeping;
-  /** The profile that selects the resource agents. Defaults to the profile of `earlierPlan`, or else to `standard`. */
+  /**
+   * The set of resource agents to use: `standard` or `fast`. Defaults to the set in `earlierPlan`, or else to
+   * `standard`.
+   */
   readonly agents?: AgentProfile;
   /**
-   * If true, the scripts are short and linear, for a first migration in the standard profile. Defaults to the setting
-   * of `earlierPlan`, or else to false.
+   * If true, kp2pcm generates short, linear scripts, which only support a first migration with the standard resource
+   * agents. Defaults to the setting in `earlierPlan`, or else to false.
    */
   readonly plain?: boolean;
   /**
-   * In the fast profile, selects whether each VIP has its own resource or the VIPs of an instance share one. Defaults
-   * to the form in `earlierPlan` or `former`, or else to `migrating`.
-   * If `agents` is not set, `migrating` and `list` select the fast profile.
+   * Whether each VIP gets its own resource (`single`), or the VIPs of an instance share one (`list` or `migrating`).
+   * Sharing needs the fast profile, and selects that profile if `agents` is not set. In the fast profile, the default
+   * comes from `earlierPlan` or `former`, or else is `migrating`.
    */
   readonly addresses?: AddressForm;
   /**
@@ -73,8 +79,8 @@ export interface TranslateOptions {
    */
   readonly earlierPlan?: Plan;
   /**
-   * The kind of VIP resource that each group had in the previous plan. Groups keep that kind, so that adding one VIP
-   * does not recreate the others.
+   * For each resource group, whether its VIPs had separate resources or shared one in the previous plan. The group
+   * keeps that layout, so that adding one VIP does not recreate the others.
    */
   readonly former?: ReadonlyMap<string, AddressForm>;
 }
@@ -103,8 +109,8 @@ export const artefactNames = [
 export type ArtefactName = (typeof artefactNames)[number];
 
 /**
- * Other formats of a plan, each for a different tool. `--emit` prints them, but they are not written to the output
- * directory.
+ * The export formats of a migration plan, for tools such as crmsh and Ansible. `--emit` prints them, but they are not
+ * written to the output directory.
  */
 export const targets = {
   pcs: 'configure.sh',

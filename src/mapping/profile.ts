@@ -3,8 +3,8 @@ import type { AgentProfile } from '../plan/plan.ts';
 import type { TranslateOptions } from '../translation.ts';
 
 /**
- * Chooses the agent profile. Command line options take precedence over the earlier plan, and the default is
- * `standard`.
+ * Chooses the set of resource agents: `standard` (the default) or `fast`. Command line options take precedence over the
+ * choice in a previously generated plan.
  */
 export function chooseProfile({ agents, addresses, earlierPlan, former }: TranslateOptions): AgentProfile {
   if (agents) return agents;
@@ -14,8 +14,9 @@ export function chooseProfile({ agents, addresses, earlierPlan, former }: Transl
 }
 
 /**
- * Returns a function that chooses how the VIPs of a group map to resources: separate, as one list, or
- * migrating. A group from an earlier plan with the fast profile keeps the form that it had.
+ * Returns a function that chooses whether each VIP of a resource group gets its own resource (`single`), or all VIPs
+ * share one (`list` or `migrating`). Without an explicit option, a group keeps the choice from a previous plan with the
+ * fast profile.
  */
 export function chooseAddressForms(options: TranslateOptions): (group: string) => AddressForm {
   if (chooseProfile(options) === 'standard') return () => 'single';

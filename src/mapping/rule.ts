@@ -7,7 +7,7 @@ import type { MovingGroup } from './model/moving-group.ts';
 import type { SettledServices } from './model/settled-services.ts';
 import type { Checks } from './model/tracking.ts';
 
-/** The facts that every rule can read. */
+/** The input of every mapping rule, such as the parsed Keepalived configurations and the command line options. */
 export interface RuleContext {
   readonly cluster: FailoverCluster;
   readonly options: TranslateOptions;
@@ -15,15 +15,15 @@ export interface RuleContext {
   readonly ids: ElementIds;
   /** The instances and sync groups that become resource groups in Pacemaker. */
   readonly groups: readonly MovingGroup[];
-  /** The groups whose VIPs all belong to earlier groups. No resource group is created for them. */
+  /** The instances and sync groups that get no resource group, because other groups already contain all their VIPs. */
   readonly emptied: readonly MovingGroup[];
   readonly checks: Checks;
   readonly services: SettledServices;
 }
 
-/** The context of a rule of the second stage, which also needs to know where each group may run. */
+/** The input of the mapping rules that run last, which also need to know on which nodes each resource group may run. */
 export interface PlacementContext extends RuleContext {
-  /** All location constraints that the rules of the first stage have created. */
+  /** The location constraints that the mapping rules in `firstStageRules` have created. */
   readonly constraints: readonly Constraint[];
 }
 
@@ -32,7 +32,7 @@ export interface Rule<Context extends RuleContext = RuleContext> {
   readonly name: string;
   /** Describes the rule in docs/rules.md, in the form "X becomes Y". */
   readonly sentence: string;
-  /** Returns what the rule adds to the plan. Several contributions are merged. */
+  /** Returns the resources, constraints and messages that this mapping rule adds to the migration plan. */
   readonly apply: (context: Context) => Contribution | readonly Contribution[];
 }
 

@@ -3,20 +3,17 @@ import type { MemberOf } from '../cluster/failover-cluster.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
 /**
- * Joins the words of a command into one agent parameter, quoted so that a shell splits it into the same words
- * again.
- *
- * The result is printable ASCII, because Pacemaker's tools damage other text. With 2.1.5, `ü&x` arrives as
- * `ü` and a tab as four spaces. A word with other characters is therefore written as a printf command with
- * octal escapes.
+ * Joins the words of a command into one resource parameter, quoted so that a shell splits it into the same words.
+ * A word that is not printable ASCII is written as a printf command with octal escapes, because Pacemaker's tools
+ * damage such text. For example, Pacemaker 2.1.5 turns `ü&x` into `ü`, and a tab into four spaces.
  */
 export function joinArguments(argv: readonly string[]): string {
   return argv.map((word) => (/^[ -~]*$/.test(word) ? quoteText(word) : encodeWithPrintf(word))).join(' ');
 }
 
 /**
- * Encodes a word as a printf command substitution. The shell strips trailing line feeds from a substitution,
- * so they are appended with the agent's variable NEWLINE.
+ * Encodes a word as `"$(printf '…')"`. The shell strips trailing line feeds from such a substitution, so they are
+ * appended as `$NEWLINE`, a variable that the resource agent defines.
  */
 function encodeWithPrintf(word: string): string {
   const text = word.replace(/\n+$/, '');
@@ -29,10 +26,10 @@ function encodeWithPrintf(word: string): string {
 }
 
 /**
- * Joins word lists that may differ between nodes into one agent parameter. The most common list comes first.
- * Each node with another list follows as `@NODE` and its words. The agents use the first list for any node
- * that is not named, such as a peer without a file. Returns undefined if all lists are empty. The order of
- * the nodes does not affect the result.
+ * Joins each node's argument list into one resource parameter, such as `a b @lb2 a c`. Returns undefined if all lists
+ * are empty.
+ * The most common list comes first, and applies to every node that no `@NODE` names. The order of the nodes does not
+ * affect the result.
  */
 export function joinArgumentsPerNode(lists: readonly MemberOf<readonly string[]>[]): string | undefined {
   if (lists.every(({ configured }) => configured.length === 0)) return undefined;

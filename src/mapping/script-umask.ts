@@ -2,8 +2,8 @@ import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { usualUmask } from '../keepalived/umask.ts';
 
 /**
- * Returns the `umask` parameter for the agents that run scripts on this node, or undefined if the agents'
- * default is right.
+ * Formats Keepalived's `umask` as a parameter for the resource agents that run scripts. Returns undefined if the value
+ * equals the default of those agents.
  */
 export function formatUmask({ globals }: NodeConfiguration): string | undefined {
   const { value } = globals.umask;

@@ -10,8 +10,8 @@ import { type GivenPage, translateFiles, useTranslation } from './translated.ts'
 export function App({ given }: { readonly given: GivenPage }) {
   const [files, setFiles] = useState(given.files);
   const [options, setOptions] = useState(given.options);
-  // The first translation is the slowest, so the example is translated in the background before the user pastes
-  // anything.
+  // Translate the example configuration in the background as a warm-up, because the first translation in a browser is
+  // the slowest.
   useEffect(() => void setTimeout(() => translateFiles(example, {})), []);
   const now = useTranslation(files, options);
   // While the files have an error, the page keeps showing the last cluster that translated successfully.

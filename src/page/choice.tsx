@@ -3,7 +3,7 @@ import { useId } from 'preact/hooks';
 interface Props {
   readonly title: string;
   readonly names: readonly string[];
-  /** The index of the selected name. */
+  /** The index of the selected tab in `names`. */
   readonly chosen: number;
   readonly onChoose: (index: number) => void;
 }

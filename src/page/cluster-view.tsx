@@ -17,7 +17,9 @@ import {
 const shownAddresses = 4;
 /** The maximum number of groups in the picture. More would make it too long and too slow. */
 const drawnGroups = 30;
-/** With more groups than this, the buttons move to the top of each node, so that they stay visible. */
+/**
+ * If the picture has more resource groups than this, each node's failure buttons move above the groups to stay visible.
+ */
 const groupsAboveButtons = 3;
 
 interface ClusterPictureProps {
@@ -26,7 +28,7 @@ interface ClusterPictureProps {
   /** The failures that the user can trigger. Without them, the picture has no buttons. */
   readonly changes?: readonly Change[];
   readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
-  /** The VIPs to highlight, and the label that they get. */
+  /** The VIPs to highlight when two configurations are compared, and their label: "new" or "removed". */
   readonly marked?: { readonly addresses: ReadonlySet<string>; readonly as: 'new' | 'removed' } | undefined;
 }
 
@@ -113,7 +115,7 @@ function GroupBox({ plan, instance, node, step, marked }: SlotProps) {
       </div>
     );
   const found = step.groups.find(({ group }) => group === instance.group);
-  // The empty element keeps the next group in its row.
+  // If the resource group cannot run on this node, an empty cell keeps the grid rows of all nodes aligned.
   if (!found || !instance.nodes.some((holder) => holder.node === node)) return <div />;
   const { keepalived, pacemaker } = found;
   const [before, after] = [keepalived.nodes.includes(node), pacemaker.nodes.includes(node)];
@@ -180,9 +182,9 @@ function ServiceList({ title, ids }: { readonly title: string; readonly ids: rea
 
 interface ClusterViewProps {
   readonly subject: VerificationSubject;
-  /** True if the files now have an error, so that the view shows an earlier translation. */
+  /** True if the edited files now have an error, so the picture shows the last successful translation. */
   readonly isOld: boolean;
-  /** The names of assumed peers, for which no file was given. */
+  /** The names of the peers whose keepalived.conf was not given, and whose settings are therefore assumed. */
   readonly missing: readonly string[];
 }
 
@@ -194,7 +196,7 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   const [chosen, setEvents] = useState<readonly ClusterEvent[]>([]);
   const changes = useMemo(() => keepOneFailurePerObject(changesOf(subject.elections)), [subject]);
   const steps = useMemo(() => {
-    // After the user edits a file, events that are no longer possible are dropped.
+    // After the user edits a file, simulated failures of nodes or checks that no longer exist are dropped.
     const known = new Set(
       changes.flatMap(({ breaks, heals }) => [breaks, heals]).map((event) => JSON.stringify(event)),
     );
@@ -245,7 +247,10 @@ export function ClusterView({ subject, isOld, missing }: ClusterViewProps) {
   );
 }
 
-/** Keeps one failure per node and object. A tracked file has several possible values, but needs only one button. */
+/**
+ * Keeps one simulated failure per node and tracked object, so that each gets one button. A track_file would otherwise
+ * get a button for each test value.
+ */
 function keepOneFailurePerObject(changes: readonly Change[]): Change[] {
   const byThing = new Map<string, Change>();
   for (const change of changes) {

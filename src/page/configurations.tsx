@@ -78,7 +78,8 @@ function Editor({ file, diagnostics, place, onText }: EditorProps) {
   useEffect(() => {
     if (field.current && place?.file === file.path) selectSpan(field.current, lines, place);
   }, [place]);
-  // The most severe message of a line is sorted last, so that it wins in the map.
+  // A line gets the marker of its most severe message. That message is sorted last, so it overwrites the others in the
+  // map.
   const marked = new Map(
     diagnostics
       .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
@@ -249,7 +250,10 @@ export function Configurations({ title, translated, files, onFiles }: Configurat
   );
 }
 
-/** On a phone, collapses the files section once, when the first cluster appears. After that, the user controls it. */
+/**
+ * On a phone, collapses the file editor once, after the first successful translation. From then on, only the user opens
+ * and closes the editor.
+ */
 function useCollapseOnPhone(hasCluster: boolean) {
   const fold = useState(true);
   const isDone = useRef(false);

@@ -66,7 +66,10 @@ async function readDirectory(directory: FileSystemDirectoryEntry): Promise<PageF
 export interface PageFile {
   /** The path relative to the common directory of all files. Messages and generated files use this name. */
   readonly path: string;
-  /** The path including the common directory. Absent if it equals `path`. */
+  /**
+   * The full path under which the user added the file, including the directory that all files share. Absent if it
+   * equals `path`.
+   */
   readonly place?: string;
   readonly content: FileContent;
   /** The comma-separated names of the nodes that use this file, if the user typed any. */
@@ -96,8 +99,9 @@ const getFullPath = ({ place, path }: PageFile) => place ?? path;
 const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
 
 /**
- * Adds files to the set. A file replaces an earlier one with the same path. A second keepalived.conf is kept as another
- * node's file, because the browser does not reveal its directory.
+ * Adds files to those that the page already has. A new file replaces one with the same path.
+ * The exception is a second keepalived.conf without a directory, which counts as another node's file, because the
+ * browser does not reveal where it came from.
  */
 export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
   const all = files.filter((file) => !isEmpty(file));
@@ -157,8 +161,8 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     return [value === true ? flag : `${flag}=${value}`];
   });
   const mains = findMainFiles(files);
-  // A single configuration with included files gets a node name, so that its absolute includes are looked up among
-  // those files.
+  // True if there is only one keepalived.conf and no included files. If there are included files, the node gets an
+  // explicit name, so that absolute include paths are looked up among those files.
   const isAlone = mains.length === 1 && files.every((file) => file === mains[0] || isYamlFile(file));
   const named = mains.map((file, index) => assignNodesToFile(file, index, isAlone));
   return {

@@ -11,7 +11,9 @@ interface Bar {
   readonly text: string;
 }
 
-/** The timeline of one script. The bars of each lane together cover all phases. */
+/**
+ * The timeline of migrate.sh or rollback.sh. Each lane is a row of bars that together cover all phases of the script.
+ */
 export interface Timeline {
   readonly title: string;
   readonly script: string;
@@ -35,7 +37,7 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
     moments: ['Before', 'Prepared', 'Cutover', 'After'],
     lanes: [
       ...shown,
-      // The duration of the gap comes from docs/measured.md.
+      // The 0.1 s during which no failover is possible comes from docs/measured.md.
       [
         createKeepalivedBar(2, nodes),
         createBar('gap', 1, 'no failover for about 0.1 s'),
@@ -59,7 +61,10 @@ export function buildTimelines(plan: Plan, start: SimulatedStep): readonly [ther
   return [there, back];
 }
 
-/** Returns the lanes for Keepalived during a rollback. Keepalived starts first on the nodes that hold VIPs. */
+/**
+ * Returns the timeline rows that show when Keepalived runs during a rollback. It starts first on the nodes that hold
+ * VIPs.
+ */
 function buildKeepalivedRollbackLanes(
   nodes: readonly string[],
   isHolder: (name: string) => boolean,

@@ -106,7 +106,10 @@ function MarkdownTable({ header, rows }: Tokens.Table) {
 }
 
 interface ChangesProps {
-  /** The files of the main editor. The old and the new side both start as copies of them. */
+  /**
+   * The files in the page's main editor. The old and the new configuration of the comparison both start as copies of
+   * them.
+   */
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
 }
@@ -197,7 +200,7 @@ interface SideProps {
   readonly title: string;
   readonly subject: VerificationSubject;
   readonly other: VerificationSubject;
-  /** The label for VIPs that the other side does not have. */
+  /** The label for VIPs that exist in only one of the two compared configurations. */
   readonly as: 'new' | 'removed';
 }
 
@@ -215,9 +218,9 @@ function ComparedClusterPicture({ title, subject, other, as }: SideProps) {
 
 interface ResultViewProps {
   readonly subject: VerificationSubject;
-  /** True if the files now have an error, so that the view shows an earlier translation. */
+  /** True if the edited files now have an error, so the page shows the output of the last successful translation. */
   readonly isOld: boolean;
-  /** The command line arguments that give the same translation. */
+  /** The kp2pcm command line arguments that would produce the same output as the page. */
   readonly words: readonly string[];
   readonly options: PageOptions;
   readonly onOptions: (options: PageOptions) => void;
@@ -232,7 +235,7 @@ export function ResultView({ subject, isOld, words, options, onOptions }: Result
   const text = useMemo(() => {
     if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
     const [file] = emitArtefacts(plan, [view === 'Report' ? 'MIGRATION.md' : 'migrate.sh'], options.pcs);
-    // The rest of migrate.sh is hidden, because it is the same for every plan.
+    // Only the first part of migrate.sh is shown, because the rest is the same for every migration.
     return view === 'Report'
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');

@@ -12,8 +12,8 @@ import { buildTranslationInput, type PageFile, type PageOptions } from './file-s
 type Contender = ElectionGroup['contenders'][number];
 
 /**
- * Adds the assumed peers to the elections. Each peer gets the configuration of the first given node, with the priority
- * that matches its score in the plan.
+ * Adds the peers whose keepalived.conf was not given to the simulated VRRP elections. Each peer gets a copy of the
+ * first node's settings, with a priority that matches the peer's location score.
  */
 function addAssumedPeers(elections: readonly ElectionGroup[], plan: Plan): ElectionGroup[] {
   const unknown = plan.nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
@@ -50,9 +50,9 @@ export interface Translated {
   readonly translation: Translation;
   /** The cluster to simulate. Absent if the translation has an error. */
   readonly subject?: VerificationSubject;
-  /** The names of assumed peers, for which no file was given. */
+  /** The names of the peers whose keepalived.conf was not given, and whose settings are therefore assumed. */
   readonly missing: readonly string[];
-  /** The command line arguments that give the same translation. */
+  /** The kp2pcm command line arguments that would produce the same translation as the page. */
   readonly words: readonly string[];
 }
 

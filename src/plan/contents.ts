@@ -64,7 +64,8 @@ function findContents({ resources, instances, constraints }: PlanBody) {
         agent === 'ocf:heartbeat:Filesystem' && 'directory' in attributes && moving.has(id),
     ),
     /**
-     * The groups that have notify scripts, each with the resource that runs the scripts when the group starts or stops.
+     * The resource groups that have notify scripts. `agent` is the resource that runs those scripts when the group
+     * starts or stops.
      */
     notifiers: groups.flatMap(({ id: group, members }) =>
       members.map(primitive).flatMap((member) => {
@@ -83,9 +84,8 @@ function findContents({ resources, instances, constraints }: PlanBody) {
 }
 
 /**
- * Converts the parameters from kp2pcm.yaml into resource attributes, and replaces each secret with a placeholder.
- * migrate.sh inserts the secrets through a file at run time, because every user of the machine could read a command
- * line.
+ * Converts the parameters from kp2pcm.yaml into resource parameters, with a placeholder for each secret. migrate.sh
+ * later passes the real secrets in a file, because any local user could read them on a command line.
  */
 export function replaceSecretsWithPlaceholders(
   resource: string,
@@ -111,13 +111,17 @@ export function replaceSecretsWithPlaceholders(
 export const addressForms = ['migrating', 'single', 'list'] as const;
 export type AddressForm = (typeof addressForms)[number];
 
-/** True if the address form needs the fast profile. Only a kp2pcm agent can manage several VIPs in one resource. */
+/**
+ * True if all VIPs of a group share one resource. That needs the fast profile, because only kp2pcm's own resource
+ * agents can manage several VIPs at once.
+ */
 export function needsFastProfile(form: AddressForm): boolean {
   return form !== 'single';
 }
 
 /**
- * The agent for VIPs that move without downtime. It also runs the helper resources that start together with such VIPs.
+ * The resource agent that moves VIPs without downtime. The helper resources that start together with such VIPs use the
+ * same agent.
  */
 export const migratingAgent = 'ocf:kp2pcm:vip';
 export const listAgent = 'ocf:kp2pcm:addresses';
@@ -127,14 +131,17 @@ const forms: Readonly<Record<string, AddressForm>> = {
   [listAgent]: 'list',
   'ocf:heartbeat:IPaddr2': 'single',
   'ocf:kp2pcm:address': 'single',
-  // A group that has routes but no VIP is recognised by its route agent.
+  // In a group with routes but no VIP, this agent shows that each route has its own resource.
   'ocf:heartbeat:Route': 'single',
 };
 
 /** Matches the kp2pcm agents that support the actions migrate_to and migrate_from. */
 export const ableToMigrate = /^ocf:kp2pcm:(?:vip|address|addresses|vmac|ip-route|rule)$/;
 
-/** Maps each resource group to its address form. A group is omitted if its agents do not reveal the form. */
+/**
+ * Tells for each resource group whether its VIPs have separate resources (`single`) or share one (`list` or
+ * `migrating`). A group is omitted if its resource agents do not show which.
+ */
 export function addressFormsOf(plan: Plan): ReadonlyMap<string, AddressForm> {
   const { resources } = plan;
   if (profileOf(plan) === 'standard') return new Map(plan.instances.map(({ group }) => [group, 'single']));

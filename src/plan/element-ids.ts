@@ -7,8 +7,8 @@ import type { Constraint, Resource } from './plan.ts';
 export class ElementIds {
   private readonly taken = new Set<string>();
   /**
-   * The next numeric suffix to try for each base ID. It avoids a slow search when thousands of names map to the same
-   * ID.
+   * The next numeric suffix to try for each requested ID. Remembering it avoids a slow search when thousands of names
+   * give the same ID.
    */
   private readonly next = new Map<string, number>();
   private readonly nextAttribute = new Map<string, number>();
@@ -67,8 +67,9 @@ export function toAttributeName(prefix: string, name: string): string {
 }
 
 /**
- * Appends a number to the ID of a location rule if a resource or another rule already uses that ID. A rule ID such as
- * `VI_1-interface-eth0` could also be the name of an instance. pcs generates the IDs of the other location constraints.
+ * Appends a number to the ID of a location rule if a resource or another rule already has that ID. For example, an
+ * instance could be named `VI_1-interface-eth0`.
+ * `prefers` and `avoids` constraints are unchanged, because pcs generates their IDs.
  */
 export function makeRuleIdsUnique(
   constraints: readonly Constraint[],

@@ -3,8 +3,8 @@ import { groupedBy } from '../../grammar/source/grouped.ts';
 import { type FailoverFault, placeOf } from './plan.ts';
 
 /**
- * Merges identical messages about problems of the existing failover into the first one, and adds the other locations to
- * it as notes. Messages with different suggested fixes stay separate. The order is kept.
+ * Merges identical warnings about the existing Keepalived setup. The first warning stays in its position, and lists the
+ * source lines of the others as notes. Warnings with different suggested fixes stay separate.
  */
 export function mergeDuplicateProblems(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const alike = groupedBy(
@@ -32,7 +32,7 @@ export function listExistingProblems(diagnostics: readonly Diagnostic[]): Failov
   return mergeDuplicateProblems(found)
     .sort((one, other) => rankBySeverity(one) - rankBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      // The report prints the summary as a statement, so a trailing question is reworded.
+      // MIGRATION.md lists problems as statements, so "did you mean X?" becomes "probably X is meant".
       summary: summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant'),
       detail,
       ...(help !== undefined && { help }),

@@ -1,8 +1,9 @@
 /**
- * Returns the knet timers for each Corosync link. With Corosync's defaults, a node that freezes briefly loses its links
- * and has to rejoin the cluster. A single link therefore gets a timeout longer than the token timeout. With several
- * links, the timeout is shorter, so that traffic switches to another link before the token expires. libknet checks its
- * timers every 200 ms.
+ * Returns the knet timers of a Corosync link. With the defaults, a node that freezes briefly loses its links and has to
+ * rejoin the cluster.
+ * With one link, the link timeout is therefore longer than the token timeout.
+ * With several links it is shorter, so that traffic switches to another link before the token expires.
+ * libknet checks these timers every 200 ms.
  */
 export function computeLinkTimers(tokenMs: number, linkCount: number): Readonly<Record<string, string>> {
   const timeoutMs = linkCount > 1 ? Math.max(400, Math.round(tokenMs / 2)) : tokenMs * 3;
@@ -10,9 +11,9 @@ export function computeLinkTimers(tokenMs: number, linkCount: number): Readonly<
 }
 
 /**
- * After a node fails, its VIP is up on another node after 2.2 × token (the token and consensus timeouts) plus 0.1 to
- * 0.3 s. A node that freezes for less than 2 × token keeps its VIP. Both were measured with token_coefficient=0 and
- * transition-delay.
+ * The failover time as a multiple of Corosync's token timeout: the token and consensus timeouts add up to 2.2 × token.
+ * Starting the VIP takes another 0.1 to 0.3 s. A node that freezes for less than 2 × token keeps its VIP.
+ * These times were measured with token_coefficient=0 and the cluster property transition-delay.
  */
 export const tokenFactor = 2.2;
 export const restMs = 250;

@@ -14,12 +14,15 @@ export function placeOf({ file, line, column }: Place): Place {
   return { file, line, column };
 }
 
-/** Records which configuration lines a plan element comes from, and how closely it matches Keepalived's behaviour. */
+/**
+ * Records which configuration lines a resource, constraint or property comes from, and how closely it matches
+ * Keepalived's behaviour.
+ */
 export interface Origin {
-  /** The name of the mapping rule that created the element, as listed in docs/rules.md. */
+  /** The name of the mapping rule that created the resource, constraint or property, as listed in docs/rules.md. */
   readonly rule: string;
   readonly fidelity: 'exact' | 'equivalent' | 'approximate';
-  /** A one-line explanation of why the element exists. */
+  /** A one-line explanation of why the resource, constraint or property exists. */
   readonly why: string;
   readonly from: readonly Place[];
 }
@@ -34,7 +37,7 @@ interface LocationElement extends PlanElement {
 }
 
 interface RuleElement extends LocationElement {
-  /** The only node to which the rule applies. If it is absent, the rule applies to all nodes. */
+  /** The only node to which this location rule applies. If absent, the location rule applies to all nodes. */
   readonly node?: string;
 }
 
@@ -122,7 +125,10 @@ export interface LocationWithoutReport extends RuleElement {
   readonly attributes: readonly string[];
 }
 
-/** A location rule that reads node attributes. Unlike for other location constraints, kp2pcm chooses its ID. */
+/**
+ * A location rule that reads node attributes. kp2pcm chooses its ID, whereas pcs generates the IDs of `prefers` and
+ * `avoids` constraints.
+ */
 export type AttributeRule = LocationRule | LocationScore | LocationWithoutReport;
 
 export type Constraint = LocationPreference | LocationBan | AttributeRule;
@@ -148,12 +154,12 @@ export interface Followed extends PlanElement {
 export interface Order extends PlanElement {
   readonly first: string;
   readonly second: string;
-  /** The action of `first`. It is also the action of `second`, unless `secondAction` is set. */
+  /** The action of the resource `first`. The resource `second` has the same action, unless `secondAction` is set. */
   readonly action: 'start' | 'stop';
   readonly secondAction?: 'start' | 'stop';
   /** An Optional constraint applies only if both actions happen in the same transition. */
   readonly strength: 'Mandatory' | 'Optional';
-  /** True if the opposite actions, such as stop for start, happen in the reverse order. */
+  /** True if the ordering constraint also applies in reverse: if A starts before B, then B stops before A. */
   readonly symmetrical: boolean;
 }
 
@@ -162,14 +168,17 @@ export interface Alert extends PlanElement {
   readonly path: string;
   /** The environment variables that are passed to the alert program. */
   readonly options: Readonly<Record<string, string>>;
-  /** The alert program runs once for each recipient. pcs 0.11.5 fails if a value contains an apostrophe. */
+  /**
+   * The recipients of the alert. The alert program runs once for each. pcs 0.11.5 fails if a recipient's value contains
+   * an apostrophe.
+   */
   readonly recipients: readonly { readonly id: string; readonly value: string }[];
 }
 
 /** One fencing level of a node. All of its devices must succeed, and Pacemaker tries the levels in order. */
 export interface FencingLevel extends PlanElement {
   readonly node: string;
-  /** The number of the level, starting at 1. */
+  /** The number of the fencing level, starting at 1. */
   readonly level: number;
   readonly devices: readonly string[];
 }
@@ -207,16 +216,16 @@ export interface CheckOffer {
  */
 export interface NeededScript {
   readonly node: string;
-  /** The path as written in the configuration. A name without a directory is searched in PATH. */
+  /** The path of the user's script as written in keepalived.conf. A name without a directory is searched in PATH. */
   readonly path: string;
   /**
-   * How the file is used: `run` for a program, `read` for a script that an interpreter reads, and `look` for a file
-   * that the preflight step only scans.
+   * How the user's script is accessed: `run` if it is executed, `read` if an interpreter reads it, and `look` if only
+   * the preflight step of migrate.sh scans it.
    */
   readonly access: 'run' | 'read' | 'look';
   /**
-   * The user that runs or reads the file. If it is absent, the user is keepalived_script if that account exists, and
-   * otherwise root.
+   * The user that runs or reads the script. The default is keepalived_script if that account exists, and otherwise
+   * root.
    */
   readonly user?: string;
   readonly group?: string;
@@ -308,7 +317,9 @@ export interface PlanNode {
   readonly addresses: readonly string[];
   /** The node's configuration file. It is absent for a peer that is only mentioned in another node's file. */
   readonly file?: string;
-  /** If the node name is only assumed, this is the shell variable that holds the name in the scripts. */
+  /**
+   * The shell variable that holds the node's name in the generated scripts. Set only if kp2pcm had to assume the name.
+   */
   readonly variable?: string;
 }
 
@@ -351,8 +362,8 @@ export interface PlanAddress {
    */
   readonly leaves?: 'vmac' | 'ipvlan';
   /**
-   * True if the VIP is link-local, on lo, or configured on several interfaces. The scripts then search for it only on
-   * its own interface, and do not keep it up with a placeholder address.
+   * True if the VIP is link-local, on lo, or configured on several interfaces. The generated scripts then look for the
+   * VIP only on its configured interface, and do not use a temporary address to keep the VIP up during a handover.
    */
   readonly byInterface?: boolean;
 }
@@ -400,19 +411,19 @@ export interface ClusterSettings {
 }
 
 /**
- * A reference to a secret. Generated files contain only the placeholder, which the script replaces with the secret at
- * run time.
+ * A reference to a secret, such as a fencing password. Generated files contain only a placeholder, which migrate.sh
+ * replaces with the secret at run time.
  */
 export interface PlanSecret {
   readonly placeholder: string;
   readonly resource: string;
   readonly parameter: string;
-  /** Whether `source` names a file, whose first line is the secret, or an environment variable. */
+  /** Where the secret is read from: the first line of the file `source`, or the environment variable `source`. */
   readonly kind: 'file' | 'environment';
   readonly source: string;
 }
 
-/** The steps of migrate.sh that run commands of the plan. */
+/** The steps of migrate.sh in which the generated commands, such as those of pcs, can run. */
 export type CommandStep = 'cluster' | 'configure' | 'cutover';
 
 /** A command that migrate.sh runs, as a list of unquoted arguments. */
@@ -443,7 +454,9 @@ export interface Plan {
   readonly sources: readonly string[];
   /** The Keepalived release whose rules were used to read the input files. */
   readonly release?: Release;
-  /** The agent profile. It is absent in plans written before 0.3.0, which count as `fast`. */
+  /**
+   * The set of resource agents that the plan uses. Absent in plans written before kp2pcm 0.3.0, which count as `fast`.
+   */
   readonly agents?: AgentProfile;
   /** True if the plan is written as the short, linear scripts of `--plain`. It is absent for the full scripts. */
   readonly plain?: true;
@@ -455,7 +468,7 @@ export interface Plan {
   readonly constraints: readonly Constraint[];
   readonly colocations: readonly Colocation[];
   readonly orders: readonly Order[];
-  /** The groups that follow a promotable resource. The field is absent if there are none. */
+  /** The resource groups that run where a promotable clone is promoted. Absent if there are none. */
   readonly followed?: readonly Followed[];
   readonly fencingLevels: readonly FencingLevel[];
   readonly alerts: readonly Alert[];
@@ -476,5 +489,5 @@ export interface Plan {
   readonly commands: readonly Command[];
 }
 
-/** The plan as the mapping rules produce it, before its commands and its ID are added. */
+/** A migration plan before its commands and its ID are added. */
 export type PlanBody = Omit<Plan, 'format' | 'planId' | 'commands'>;

@@ -5,7 +5,7 @@ import { addressKey } from '../keepalived/words/ip-address.ts';
 
 type Host = Pick<NodeConfiguration, 'node' | 'instances' | 'secrets'>;
 
-/** A host that lists a certain VIP, together with the instance that lists it. */
+/** A host that has a given VIP in its configuration, together with the vrrp_instance that contains the VIP. */
 interface Holder {
   readonly host: Host;
   readonly instance: VrrpInstance;
@@ -14,7 +14,10 @@ interface Holder {
 /** The maximum number of nodes that the distributions support in one Corosync cluster. */
 const mostNodes = 32;
 
-/** Settings that are equal on all nodes of a healthy cluster. Keepalived compares only eight bytes of a password. */
+/**
+ * The Keepalived settings that must be equal on all nodes of one cluster. Of a password, Keepalived compares only the
+ * first eight bytes.
+ */
 const sharedSettings: Readonly<Record<string, (holder: Holder) => string>> = {
   virtual_router_id: ({ instance }) => `${instance.virtualRouterId.value}`,
   'unicast peers': ({ instance }) => identifyUnicastMembers(instance) ?? `${instance.unicastPeers.length}`,
@@ -47,8 +50,8 @@ export function explainAmbiguity(hosts: readonly Host[]): string | undefined {
 }
 
 /**
- * Lists the evidence that the hosts of one VIP form several clusters. A second cluster needs at least two hosts, so a
- * single deviating host counts as a configuration mistake instead.
+ * Lists the signs that the hosts which share one VIP are really several clusters. A single host with different settings
+ * is no such sign, because a second cluster needs at least two hosts.
  */
 function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
   if (holders.length < 4) return [];
@@ -61,7 +64,8 @@ function listSignsOfSeveralClusters(holders: readonly Holder[]): string[] {
   const priorities = holders.map(({ instance }) => instance.priority.value);
   const highest = priorities.reduce((one, other) => Math.max(one, other));
   const leaders = priorities.filter((priority) => priority === highest).length;
-  // Hosts without a source address must not count as sharing one, so each of them gets a unique value.
+  // Count the source addresses that several hosts use. A host without a source address gets a unique key, so that it
+  // matches no other host.
   const repeatedSources = countSharedValues(
     ({ host, instance }) => instance.sourceAddress.value?.value ?? host,
   );

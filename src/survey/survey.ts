@@ -21,11 +21,11 @@ export interface SkippedHost extends HostFile {
 /** Hosts that appear to form one cluster. */
 export interface HostGroup {
   /**
-   * How certain the grouping is. `probable` means that other hosts have the same VIP but different settings.
-   * `ambiguous` means that the hosts may be several clusters that cannot be separated.
+   * How certain it is that these hosts form one cluster. `probable` means that other hosts have the same VIP but
+   * different settings. `ambiguous` means that the hosts may be several clusters that cannot be told apart.
    */
   readonly status: 'found' | 'probable' | 'ambiguous' | 'no-partner';
-  /** The explanation of the status. Absent if the status is `found`. */
+  /** Explains why it is not certain that the hosts form one cluster. Absent if the status is `found`. */
   readonly note?: string;
   readonly hosts: readonly SurveyedHost[];
 }
@@ -37,13 +37,13 @@ export interface SurveyedCluster extends Pick<HostGroup, 'status' | 'note'> {
   /** The errors that prevent the translation of the cluster. */
   readonly errors: readonly string[];
   /**
-   * The existing problems of the configuration. This field and the next two are absent if the cluster was not
+   * The problems of the existing Keepalived setup. Like `manualSteps` and `agents`, it is absent if the cluster was not
    * translated.
    */
   readonly wrongToday?: readonly string[];
   readonly manualSteps?: readonly string[];
   readonly agents?: readonly string[];
-  /** The command that translates the cluster. Absent if the status is `ambiguous`. */
+  /** The kp2pcm command line that translates the cluster. Absent if the hosts may be several clusters. */
   readonly command?: string;
 }
 
@@ -115,7 +115,7 @@ export function describeGroup(
 
 function summarizePlan(plan: Plan): Pick<SurveyedCluster, 'wrongToday' | 'manualSteps' | 'agents'> {
   const used = contentsOf(plan).primitives.flatMap(({ agent }) => /^ocf:kp2pcm:(.+)/.exec(agent)?.[1] ?? []);
-  // The alert agent for mail is not a resource.
+  // The alert agent that sends mail is not a resource, so its name is collected separately.
   const alerts = plan.alerts.flatMap(({ path }) =>
     plan.files.some((file) => file.path === path) ? path.replace(/.*\/(?:kp2pcm-)?/, '') : [],
   );

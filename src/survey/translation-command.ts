@@ -23,7 +23,8 @@ export function createCommandWriter(flags: readonly string[]): (hosts: readonly 
     const name = buildDefaultClusterName(hosts);
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
-    // Cluster names cannot contain a dot, so the numbered directory cannot collide with another cluster's.
+    // Clusters with the same name get the directories NAME, NAME.2 and so on. A cluster name cannot contain a dot, so
+    // these never collide with another name.
     const directory = `migration/${name}${count > 1 ? `.${count}` : ''}`;
     return ['kp2pcm', ...flags, '-o', directory, ...hosts.map(toArgument)].map(quoteText).join(' ');
   };

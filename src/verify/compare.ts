@@ -19,7 +19,8 @@ export interface Placement {
   /** The sorted names of the nodes on which any member of the group runs. */
   readonly nodes: readonly string[];
   /**
-   * True if all members run on the same node, or none runs at all. Services from kp2pcm.yaml are allowed to be stopped.
+   * True if all members of the resource group run on the same node, or none runs at all. Stopped services from
+   * kp2pcm.yaml are ignored.
    */
   readonly whole: boolean;
   /** True if the VIPs are up while a service in the same group is stopped. */
@@ -31,7 +32,7 @@ export interface PacemakerState {
   readonly conditions: Conditions;
   /** The placement of each resource group, by group ID. */
   readonly placements: ReadonlyMap<string, Placement>;
-  /** The temporary placements after a node has started, before its checks have reported. */
+  /** Where each resource group runs just after a node has started, while that node's checks have no result yet. */
   readonly early?: ReadonlyMap<string, Placement>;
 }
 
@@ -47,14 +48,14 @@ export interface Scheduler {
 }
 
 /**
- * Returns the live nodes that hold the VIPs. Without quorum, Pacemaker cannot fence a dead node and still lists it as
- * active, so such nodes are removed.
+ * Returns the nodes that hold the VIPs and are up. Without quorum, Pacemaker cannot fence a dead node, and still lists
+ * its resources as active.
  */
 export function listLiveHolders({ nodes }: Placement, { away }: Conditions): string[] {
   return nodes.filter((node) => !away.has(node));
 }
 
-/** Returns a string that is equal for equal placements. */
+/** Returns a string for comparing where resource groups run, such as `lb1` or `lb1+lb2 in part`. */
 export function placementKey({ nodes, whole, lacksService }: Placement): string {
   return `${nodes.join('+')}${whole && !lacksService ? '' : ' in part'}`;
 }
@@ -96,7 +97,7 @@ function parseStartedResources(status: string): Map<string, string[]> {
   return found;
 }
 
-/** A Keepalived failover group together with its resource group in the plan. */
+/** A VRRP instance or sync group, together with the Pacemaker resource group that replaces it. */
 interface ComparedGroup {
   readonly election: ElectionGroup;
   /** The ID of the resource group. */
@@ -109,7 +110,8 @@ interface Observation {
   readonly conditions: Conditions;
   readonly placement: Placement;
   /**
-   * Set after a node has started: where the group ran before, and where it ran until the checks of that node reported.
+   * Set if the event was the start of a node. `before` has the nodes that ran the resource group before the start.
+   * `early` is where the group ran while the new node's checks had no result yet.
    */
   readonly start?: { readonly before: readonly string[]; readonly early: Placement };
 }
@@ -119,23 +121,29 @@ interface Divergence {
   /** The possible results under Keepalived. Each one lists the nodes that hold the VIPs. */
   readonly expected: readonly (readonly string[])[];
   readonly found: Placement;
-  /** True if the difference lasts only until all checks of a newly started node have reported. */
+  /** True if Pacemaker differs from Keepalived only until all checks of a newly started node have a result. */
   readonly isEarly: boolean;
-  /** The nodes that held the group before this step. */
+  /** The nodes that held the VIPs before the event that revealed the difference. */
   readonly before: readonly string[];
-  /** The smallest set of announced deviations that explains the difference, or undefined if none does. */
+  /**
+   * The smallest set of known differences from Keepalived that explains Pacemaker's behaviour. Only differences that
+   * the translation has told the user about count. Undefined if no such set exists.
+   */
   readonly announcedBy: readonly Deviation[] | undefined;
 }
 
-/** The part of Keepalived's state that determines the next election. */
+/**
+ * The part of Keepalived's state that affects the next VRRP election: the masters, and the checks that fail because
+ * their service is stopped.
+ */
 type ElectionState = Pick<Settled, 'masters' | 'stopped'>;
 
 /** Tracks one group through the events of a scenario, under both Keepalived and Pacemaker. */
 export class GroupHistory {
   readonly group: ComparedGroup;
   /**
-   * False once the comparison has to stop: after an unexplained difference, or if Keepalived never reaches a stable
-   * state.
+   * False once this resource group can no longer be compared: after an unexplained difference between Keepalived and
+   * Pacemaker, or if Keepalived never reaches a stable state.
    */
   continues = true;
   private readonly seen: Observation[] = [];
@@ -151,7 +159,7 @@ export class GroupHistory {
     return this.seen.at(-1)?.placement.nodes ?? [];
   }
 
-  /** Returns the nodes on which Keepalived could hold the VIPs under these conditions, given the steps so far. */
+  /** Returns the nodes on which Keepalived could hold the VIPs, given the current failures and the events so far. */
   listExpectedHolders(conditions: Conditions): readonly (readonly string[])[] {
     const election = applyDeviations(this.group, this.explanation);
     return listPossibleHolders(
@@ -186,7 +194,10 @@ export class GroupHistory {
     return undefined;
   }
 
-  /** Computes Keepalived's possible results at one step, and which of them match Pacemaker's placement. */
+  /**
+   * Computes the possible results of Keepalived's election after one event, and which of them put the VIPs where
+   * Pacemaker did.
+   */
   private compareWithKeepalived(
     index: number,
     belief: readonly ElectionState[],
@@ -204,7 +215,10 @@ export class GroupHistory {
     return { possible, agreeing, isEarly };
   }
 
-  /** Finds the smallest set of announced deviations under which Keepalived would match every step observed so far. */
+  /**
+   * Finds the smallest set of known differences that, applied to the model of Keepalived, reproduces Pacemaker's
+   * behaviour after every event so far.
+   */
   private findExplainingDeviations(): readonly Deviation[] | undefined {
     const bySize = listSubsets(this.group.deviations).sort((a, b) => a.length - b.length);
     for (const chosen of bySize) {
@@ -250,10 +264,10 @@ function matchesPlacement(
 }
 
 /**
- * True if Pacemaker's placement is acceptable while the checks of a newly started node have not reported yet.
- * After a start, Keepalived does not preempt for three advert intervals, nor before a check with weight 0 has
- * succeeded. So the group must stay where it was, or move directly to its final node. If no node holds the group, some
- * node must take it without waiting, because a check result may never arrive.
+ * True if Pacemaker runs a resource group on an acceptable node while a newly started node's checks have no result yet.
+ * A running group must stay where it was, or move directly to its final node. Keepalived does not preempt for three
+ * advert intervals either, nor before a check with weight 0 has succeeded.
+ * A stopped group must start without waiting, because a check result may never arrive.
  */
 function isEarlyPlacementAllowed(
   election: ElectionGroup,
@@ -281,15 +295,17 @@ export interface VerificationSubject {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** A kind of difference, with the shortest scenario that shows it. */
+/**
+ * One way in which Pacemaker behaves differently from Keepalived, with the shortest sequence of events that shows it.
+ */
 export interface Difference extends Divergence {
   /** The ID of the resource group. */
   readonly group: string;
   readonly election: ElectionGroup;
   readonly scenario: Scenario;
   /**
-   * True if the difference arises because Pacemaker has lost quorum. The plan's quorum policy announces such a
-   * difference.
+   * True if Pacemaker differs from Keepalived because it has lost quorum. That is expected, given the cluster's quorum
+   * policy.
    */
   readonly isMinority: boolean;
   /** The number of scenarios in which the difference occurred. */
@@ -298,7 +314,7 @@ export interface Difference extends Divergence {
 
 export interface Verification {
   readonly scenarios: number;
-  /** The number of group states that were compared. */
+  /** How many times the location of a resource group was compared with Keepalived's election, over all scenarios. */
   readonly compared: number;
   readonly differences: readonly Difference[];
   /** Instances that were not compared, because their VIPs are in other resource groups. */
@@ -372,7 +388,10 @@ export class Comparison {
     };
   }
 
-  /** Returns the first difference of each kind in a scenario, with the events that led to it. */
+  /**
+   * Simulates one scenario, and returns the first occurrence of each difference between Keepalived and Pacemaker, with
+   * the events that led to it.
+   */
   private async findDifferences(scenario: Scenario): Promise<Map<string, Difference>> {
     const differences = new Map<string, Difference>();
     const histories = this.groups.map((group) => new GroupHistory(group));
@@ -432,7 +451,10 @@ export class Comparison {
     return history.compareStep(conditions, placement, early?.get(history.group.id));
   }
 
-  /** Shortens a scenario by removing one event at a time, as long as the difference still occurs. */
+  /**
+   * Shortens a scenario by removing one event at a time, as long as Keepalived and Pacemaker still differ in the same
+   * way.
+   */
   private async shortenScenario(key: string, difference: Difference): Promise<Difference> {
     let shortest = difference;
     for (let index = 0; index < shortest.scenario.length; ) {

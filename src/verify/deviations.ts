@@ -20,11 +20,12 @@ import {
 } from '../plan/plan.ts';
 
 /**
- * A difference from Keepalived that a message of the translation announces. It is modelled as a change to Keepalived's
- * election. `verify` accepts Pacemaker's behaviour only if such changes explain it completely.
+ * A known difference between Pacemaker and Keepalived, which a message of the translation tells the user about.
+ * `verify` applies such differences to its model of Keepalived's election. Pacemaker must then behave exactly like the
+ * changed model.
  */
 export interface Deviation {
-  /** The code of the message that announces the difference. */
+  /** The code of the message that tells the user about this difference from Keepalived, such as `KP304`. */
   readonly code: string;
   readonly applied: (group: ElectionGroup) => ElectionGroup;
   /**
@@ -32,25 +33,29 @@ export interface Deviation {
    * the VIPs.
    */
   readonly withoutService: boolean;
-  /** The source lines to which the message refers. */
+  /** The configuration lines that the message about this difference from Keepalived points at. */
   readonly lines: readonly Place[];
-  /** The outcomes of those source lines that are not translated exactly. */
+  /** The report's entries for the configuration lines in `lines` whose translation is approximate or manual. */
   readonly fates: readonly Fate[];
 }
 
 type Change = (group: ElectionGroup, instance: PlanInstance, plan: Plan) => ElectionGroup;
 
-/** For each message code, the change to Keepalived's election that models the announced difference. */
+/**
+ * For each message that describes a difference from Keepalived, a function that makes the modelled VRRP election behave
+ * as Pacemaker will.
+ */
 const changes: Readonly<Record<string, Change>> = {
   // Stickiness applies to all nodes alike, so preemption cannot differ between nodes.
   KP304: (group, { preempts }) => overrideMemberSettings(group, () => ({ preempts })),
-  // A node that starts does not take over the VIPs.
+  // In Pacemaker, a node does not take over the VIPs just because it has started.
   KP314: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
   KP205: (group) => overrideMemberSettings(group, () => ({ takesAtStart: false })),
   KP313: (group) => ({ ...group, clamps: false }),
   KP420: addMissingInstances,
   KP354: replaceChecksWithServices,
-  // A check for a service that runs with another group succeeds only on the node of that group.
+  // If a service runs together with other VIPs, a check of that service succeeds only on the node that holds those
+  // VIPs.
   KP356: (group) =>
     withTracked(group, (tracked) =>
       tracked.map((object) =>
@@ -84,7 +89,7 @@ interface Announcements {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Returns the deviations that the messages of the translation announce for a group. */
+/** Returns the differences from Keepalived that the translation's messages describe for one instance or sync group. */
 export function findAnnouncedDeviations(
   group: ElectionGroup,
   instance: PlanInstance,
@@ -112,14 +117,17 @@ export function findAnnouncedDeviations(
   });
 }
 
-/** Applies all announced deviations to an election, so that it describes Pacemaker's behaviour. */
+/**
+ * Changes the model of a VRRP election so that it behaves as Pacemaker will, by applying every difference that the
+ * translation's messages describe.
+ */
 export function applyAnnouncedDeviations(group: ElectionGroup, translation: Announcements): ElectionGroup {
   const instance = findPlanInstance(group, translation.plan);
   const deviations = instance ? findAnnouncedDeviations(group, instance, translation) : [];
   return deviations.reduce((election, { applied }) => applied(election), group);
 }
 
-/** Returns the entry of the plan that corresponds to a Keepalived failover group. */
+/** Returns the plan's record of the resource group that replaces a VRRP instance or sync group. */
 export function findPlanInstance(
   { contenders }: ElectionGroup,
   { instances }: Plan,
@@ -141,12 +149,12 @@ export function listElectionLines({ contenders }: ElectionGroup): Place[] {
   ]);
 }
 
-/** Converts spans to source positions, and keeps one position per line. */
+/** Converts ranges in configuration files to their start positions, and keeps one position per line. */
 export function toUniquePlaces(spans: readonly Place[]): Place[] {
   return [...new Map(spans.map((span) => [lineOf(span), placeOf(span)])).values()];
 }
 
-/** Returns a copy of the election in which all members of each contender get the same settings. */
+/** Returns a copy of a VRRP election in which the given settings are applied to all instances on each node. */
 function overrideMemberSettings(
   group: ElectionGroup,
   settingsOf: (contender: Contender) => Partial<ElectionMember>,
@@ -159,8 +167,9 @@ function overrideMemberSettings(
 }
 
 /**
- * Models checks that a service from kp2pcm.yaml replaces. A node on which the service fails loses the `needed-by`
- * score. If the service is a member of the group, the node cannot hold the VIPs at all.
+ * Changes the model of a VRRP election for checks that are replaced by a service in kp2pcm.yaml.
+ * If the service is a clone, a node where it fails loses the score that `needed-by` sets.
+ * If the service is in the VIPs' resource group, that node cannot hold the VIPs at all.
  */
 function replaceChecksWithServices(
   group: ElectionGroup,
@@ -188,7 +197,8 @@ function replaceChecksWithServices(
       counted.add(service.id);
       const loss = typeof service.score === 'number' ? service.score : 0;
       const { stopped, ...check } = object;
-      // Pacemaker starts a group member before it monitors it, so the check does not fail on a backup node.
+      // A check of a service in the VIPs' resource group no longer fails on backup nodes, because Pacemaker monitors
+      // the service only where it has started the service.
       const kept = service.isMember || !stopped ? check : object;
       return [{ ...kept, weight: object.weight > 0 ? loss : -loss, reverse: false }];
     });
@@ -199,7 +209,7 @@ function preferenceOf(member?: ElectionMember): Partial<ElectionMember> {
   return member ? { priority: member.priority, preempts: member.preempts } : {};
 }
 
-/** Gives every instance of the group to each node that has at least one of them. */
+/** Completes a sync group on nodes that configure only some of its VRRP instances, by adding the missing instances. */
 function addMissingInstances(group: ElectionGroup): ElectionGroup {
   const known = new Map(
     group.contenders.flatMap(({ members }) => members.map((member) => [member.instance, member] as const)),
@@ -215,8 +225,8 @@ function addMissingInstances(group: ElectionGroup): ElectionGroup {
 }
 
 /**
- * Returns each object that any member of a sync group tracks, once. If one member tracks an object with weight 0, that
- * weight is used.
+ * Returns the scripts, interfaces and other objects that the instances of a sync group track, without duplicates. If
+ * any instance tracks an object with weight 0, that weight is used.
  */
 function mergeTrackedObjects(contender: Contender): TrackedObject[] {
   const objects = contender.members.flatMap((member) => countedObjects(contender, member));

@@ -9,8 +9,8 @@ import type { Group, Plan } from '../plan/plan.ts';
  */
 export function splitIntoIndependentParts(plan: Plan): Plan[] {
   const { groups } = contentsOf(plan);
-  // Pacemaker breaks a tie by the number of resources on each node, which depends on all groups. In a pair, a tie can only
-  // occur at the first start, because later one of the two nodes already holds the group.
+  // Pacemaker breaks a tie between nodes by their number of resources, so a plan with possible ties cannot be split.
+  // Two-node clusters are the exception: after the first start, one of the tied nodes already runs the group.
   if (plan.nodes.length > 2 && groups.some((group) => canNodesTie(plan, group))) return [plan];
   const neighbours = findNeighbours(plan);
   const assigned = new Set<string>();
@@ -20,7 +20,7 @@ export function splitIntoIndependentParts(plan: Plan): Plan[] {
     const ids = new Set([group.id]);
     for (const id of ids) for (const neighbour of neighbours.get(id) ?? []) ids.add(neighbour);
     for (const id of ids) assigned.add(id);
-    // Fencing devices belong to every part, since fencing levels refer to them.
+    // Every part of the split plan keeps the fencing devices, because the fencing levels refer to them.
     const resources = plan.resources.filter(
       (resource) => ids.has(resource.id) || ('agent' in resource && resource.agent.startsWith('stonith:')),
     );
@@ -36,7 +36,8 @@ function findNeighbours(plan: Plan): ReadonlyMap<string, readonly string[]> {
     ...plan.orders.map(({ first, second }) => ({ dependent: second, needed: first })),
   ];
   const dependents = new Set(dependencies.map(({ dependent }) => dependent));
-  // A clone that depends on nothing runs on the same nodes wherever the groups are, so several parts can share it.
+  // A clone without dependencies is not affected by where the resource groups run. Groups that only share such a clone
+  // can therefore be simulated separately.
   const shared = new Set(contentsOf(plan).clones.flatMap(({ id }) => (dependents.has(id) ? [] : id)));
   const members = plan.resources.flatMap((resource) => {
     const ids = resource.kind === 'group' ? resource.members : resource.kind === 'clone' ? [resource.of] : [];

@@ -27,21 +27,27 @@ import type { Attributes } from './simulated-cib.ts';
 /** A node attribute that a resource agent of the plan sets, and the tracked object whose state it reports. */
 export interface WatchedAttribute {
   readonly attribute: string;
-  /** The tracked object. Absent if the value of the attribute never changes. */
+  /**
+   * The tracked script, interface, file, process or BFD session that the node attribute reports on. Absent if the
+   * attribute's value never changes.
+   */
   readonly object?: ObjectName;
   /** The nodes on which the resource agent runs. */
   readonly nodes: readonly string[];
   /** Returns the attribute value that the agent writes for a state of the tracked object. */
   readonly writes: (state: number) => string;
-  /** True for a fail count. Pacemaker maintains it itself, so it is known as soon as the node is up. */
+  /**
+   * True if the node attribute is a fail count. Pacemaker maintains fail counts, so they are known as soon as the node
+   * is up.
+   */
   readonly isCounted?: true;
   /** Returns the longest time until the agent detects a failure or a recovery. */
   readonly noticedWithinMs: (isFailure: boolean) => number;
 }
 
 /**
- * Returns the attribute value that an agent writes for a state. The state is 1 for success, 0 for failure, or the
- * number in a tracked file.
+ * Returns the value that a resource agent writes to its node attribute. `state` is 1 if the check succeeds, 0 if it
+ * fails, or the number in a tracked file.
  */
 type Writes = (state: number, parameters: Primitive['attributes']) => string;
 
@@ -53,7 +59,7 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
   'ocf:kp2pcm:track-process': writeOneOnFailure,
   'ocf:heartbeat:ethmonitor': writeOneOnSuccess,
   'ocf:pacemaker:ping': writeOneOnSuccess,
-  // Only the final state is compared, and by then every preempt delay has expired.
+  // `verify` compares only stable states, in which every preempt_delay has expired.
   'ocf:kp2pcm:preempt-delay': () => '0',
   'ocf:kp2pcm:track-file': (value, { weight = '1', reverse = 'false' }) => {
     const file = { kind: 'file', weight: Number(weight), reverse: reverse === 'true' } as const;
@@ -63,8 +69,10 @@ const writersByAgent: Readonly<Record<string, Writes>> = {
 };
 
 /**
- * Lists the node attributes of a plan with their tracked objects. An interface is matched by its name, and any other
- * object by the source lines that define it. If one line defines several objects (~SEQ), the attribute name decides.
+ * Lists the node attributes that the plan's resources set, each with the tracked script, interface or other object that
+ * it reports on.
+ * Interfaces are matched by name, and other objects by the source line of their definition. If `~SEQ` defines several
+ * objects in one line, the name of the node attribute decides.
  */
 export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup[]): WatchedAttribute[] {
   const objects = groups.flatMap(({ contenders }) => contenders.flatMap(listTrackedObjects));
@@ -79,7 +87,7 @@ export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup
     const writes = writersByAgent[agent];
     if (!writes) return [];
     const object = findTrackedObject(resource, objects);
-    // The agent of such an attribute never reports a failure.
+    // The node attribute is constant for preempt_delay, and for a check that always succeeds under Pacemaker.
     if (agent === 'ocf:kp2pcm:preempt-delay' || (object && isAlwaysSuccessful(object, objects)))
       return { attribute, nodes, noticedWithinMs, writes: () => writes(1, attributes) };
     return object
@@ -88,7 +96,10 @@ export function listWatchedAttributes(plan: Plan, groups: readonly ElectionGroup
   });
 }
 
-/** Caches the healthy node attributes of each plan, because the report needs them several times per group. */
+/**
+ * Caches, for each plan, the node attributes while all checks succeed. The report needs them several times per resource
+ * group.
+ */
 const knownUsual = new WeakMap<Plan, ReadonlyMap<string, Attributes>>();
 
 /** Returns the attributes of each node while every check succeeds and every tracked file contains 0. */
@@ -109,7 +120,7 @@ function createDetectionTimer({
   attributes,
   operations,
 }: Primitive): WatchedAttribute['noticedWithinMs'] {
-  // The watcher process reports a link change immediately.
+  // ocf:kp2pcm:track needs no polling for an interface, because kp2pcm-watcher.service reports link changes at once.
   const isWatched = agent === 'ocf:kp2pcm:track' && attributes['interface'] !== undefined;
   const monitor = operations.find(({ name }) => name === 'monitor')?.options['interval'];
   const everyMs = parseDurationMs((isWatched ? '0' : (attributes['interval'] ?? monitor)) ?? '0');
@@ -136,7 +147,7 @@ function listFailCountAttributes(
   const operation = `${service.id}#monitor_${parseDurationMs(interval)}`;
   const nodes = listAllowedNodes(service, plan);
   const counted = { object, nodes, isCounted: true, noticedWithinMs: createDetectionTimer(service) } as const;
-  // Only the final state is compared, and by then the service has reached its migration-threshold.
+  // `verify` compares only stable states, in which a failing service has already reached its migration-threshold.
   const writes = (state: number) => (state === 0 ? 'INFINITY' : '0');
   return [
     { ...counted, attribute: `fail-count-${operation}`, writes },
@@ -167,7 +178,8 @@ function findTrackedObject(
   const findByAttribute = (attribute = '') =>
     defined.find(({ kind, name }) => toAttributeName(attributePrefixes[kind], name) === attribute);
   const attribute = attributes['name'];
-  // If an attribute name was already in use, the plan has appended a number to it.
+  // The plan appends `_2`, `_3` and so on to a node attribute name that is taken, so also try the name without a
+  // number.
   return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
 }
 
@@ -187,7 +199,7 @@ function listAllowedNodes({ id }: Primitive, plan: Plan): string[] {
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));
 }
 
-/** Returns the attributes that a node has under the given conditions. */
+/** Returns the values of a node's attributes, given which checks currently fail. */
 export function computeNodeAttributes(
   watched: readonly WatchedAttribute[],
   node: string,
@@ -199,7 +211,7 @@ export function computeNodeAttributes(
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ attribute, object, writes, isCounted }) => [
         attribute,
-        // A service that the cluster has stopped has not failed.
+        // A fail count ignores services that Pacemaker itself has stopped, because such a stop is not a failure.
         writes(object ? getTrackedObjectState(isCounted ? { away, unusual } : conditions, node, object) : 1),
       ]),
   );
@@ -208,8 +220,8 @@ export function computeNodeAttributes(
 type Placements = PacemakerState['placements'];
 
 /**
- * The maximum number of rounds per event. Groups that depend on each other's services could otherwise swap nodes
- * forever.
+ * How often the simulation may move the resource groups again after one event. Without a limit, groups that depend on
+ * each other's services could swap nodes forever.
  */
 export const maxSettleRounds = 5;
 
@@ -234,7 +246,8 @@ export class RunningServices {
         .flatMap(({ agent }) => unitsOfAgent(agent).map((unit) => ({ unit, group }))),
     );
     const groupOf = ({ asks, stopped, reverse }: TrackedObject) => {
-      // A reversed check expects the service to be stopped. Tying it to the group would make the group move forever.
+      // A check with `reverse` expects its service to be stopped. If the check's result followed the service's resource
+      // group, the group would move forever.
       if (reverse) return undefined;
       const unit = stopped && !stopped.isGuess ? stopped.unit : asks;
       return units.find((known) => known.unit === unit)?.group;
@@ -275,7 +288,7 @@ export class RunningServices {
     return { ...conditions, stopped };
   }
 
-  /** Returns the conditions after an event. */
+  /** Returns which nodes are down and which checks fail after an event. */
   applyEvent({ conditions: before, placements }: PacemakerState, event: ClusterEvent): Conditions {
     const now = after(before, event);
     return this.addStoppedChecks(
@@ -286,8 +299,8 @@ export class RunningServices {
   }
 
   /**
-   * Returns the new conditions after services have started or stopped with their groups, or undefined if nothing has
-   * changed.
+   * Updates which checks fail after services have started or stopped with their resource groups. Returns undefined if
+   * no check result has changed.
    */
   applyServiceChanges({ conditions, placements }: PacemakerState): Conditions | undefined {
     const now = this.addStoppedChecks(conditions, placements);
@@ -300,7 +313,7 @@ export class RunningServices {
  */
 export type Scores = readonly number[];
 
-/** A cluster state together with the scores that led to it. */
+/** A simulated cluster state, together with the scores that decided where each resource group runs. */
 export interface ModelledState extends PacemakerState {
   /** The scores by group and node. Nodes that are down have no entry. */
   readonly scores: ReadonlyMap<string, ReadonlyMap<string, Scores>>;
@@ -318,7 +331,7 @@ export class PlacementModel implements Scheduler {
   /** The IDs of the VIP resources. */
   private readonly addresses: ReadonlySet<string>;
 
-  /** @param tested the plan to place, if a test wants to use a different one than the subject's */
+  /** @param tested lets a test simulate a modified plan instead of the translated one */
   constructor({ plan, elections }: VerificationSubject, tested: Plan = plan) {
     this.plan = tested;
     this.groups = contentsOf(tested).groups;
@@ -344,8 +357,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Places the groups again until they are stable. Services that move with a group change check results, which can move
-   * groups in turn.
+   * Repeats the placement of the resource groups until none moves. A service that moves with its group changes check
+   * results, which can move groups again.
    */
   private settleServices(state: ModelledState, left = maxSettleRounds): ModelledState {
     const changed = left > 0 && this.running.applyServiceChanges(state);
@@ -353,8 +366,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Returns the placements after the loss of quorum. Pacemaker then starts nothing. It cannot fence a dead node either,
-   * so with fencing it considers that node's resources still active.
+   * Returns where the resource groups run after quorum is lost. Pacemaker then starts nothing. If fencing is enabled,
+   * the resources of a dead node still count as active, because Pacemaker cannot fence that node.
    */
   private placeWithoutQuorum({ placements }: PacemakerState, event: ClusterEvent): Map<string, Placement> {
     const { quorumPolicy, fencing } = this.plan.cluster;
@@ -368,7 +381,10 @@ export class PlacementModel implements Scheduler {
     );
   }
 
-  /** @param isSilent returns true for a node whose checks have not reported yet */
+  /**
+   * Chooses a node for every resource group.
+   * @param isSilent returns true for a node whose checks have no result yet
+   */
   private placeAllGroups(
     conditions: Conditions,
     before: Placements,
@@ -408,7 +424,8 @@ export class PlacementModel implements Scheduler {
   }
 
   /**
-   * Chooses the node for a group. A member that has failed on every node stays stopped, and so do the members after it.
+   * Chooses the node for a resource group. If a member has failed on every node, that member and all later members stay
+   * stopped.
    */
   private placeGroup(
     { members }: Group,
@@ -425,8 +442,8 @@ export class PlacementModel implements Scheduler {
 }
 
 /**
- * Ranks the nodes of a group by their score while all nodes are healthy, best first. `holder` is the currently active
- * node.
+ * Sorts the nodes by their score for a resource group while all checks succeed, best first. `holder` is the node that
+ * currently runs the group.
  */
 export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance, holder?: string) {
   const usual = knownUsual.get(plan) ?? computeHealthyAttributes(plan);
@@ -437,8 +454,8 @@ export function rankHealthyNodes(plan: Plan, { group: id, nodes }: PlanInstance,
       const node = { name: member.node, attributes: usual.get(member.node) ?? {} };
       const scores =
         group?.kind === 'group' ? computeGroupScores(plan, group, node, node.name === holder) : [];
-      // Infinite scores are ignored. They come from reversed checks, such as a check for maintenance, which fail in
-      // normal operation.
+      // Infinite scores are ignored. With all checks succeeding, they can only come from a check with `reverse`, such
+      // as a test for maintenance mode, which normally fails.
       return { ...member, name: node.name, sum: sumOf(scores.filter(Number.isFinite)) };
     })
     .sort((a, b) => b.sum - a.sum);
@@ -458,8 +475,8 @@ export function findPreferredNode(plan: Plan, instance: PlanInstance, holder?: s
 }
 
 /**
- * Returns the nodes with the highest score. If the active node is among them, it is the only result, because the group
- * stays there.
+ * Returns the nodes with the highest score for a resource group. If the node that runs the group is among them, only
+ * that node is returned.
  */
 function selectBestNodes<T extends Pick<Candidate, 'name' | 'sum'>>(
   places: readonly T[],
@@ -493,7 +510,7 @@ function computeGroupScores(
     });
   // Pacemaker adds the stickiness once for each member of the group.
   const stays = holds ? Number(meta['resource-stickiness'] ?? 0) * members.length : 0;
-  // The highest score comes first, so that the sum reads as the node's preference followed by adjustments.
+  // The highest score comes first, so that the displayed sum reads as priority and then weights, such as `150 − 60`.
   return [...ofConstraints, ...ofClones, stays].filter((score) => score !== 0).sort((a, b) => b - a);
 }
 

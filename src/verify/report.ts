@@ -7,11 +7,11 @@ import type { Difference, Verification } from './compare.ts';
 import { listElectionLines, toUniquePlaces } from './deviations.ts';
 import type { Scenario } from './scenarios.ts';
 
-/** One kind of difference, in the form that the report shows. */
+/** One way in which Pacemaker behaves differently from Keepalived, as the output of `verify` shows it. */
 interface ReportedDifference {
   readonly group: string;
   readonly announced: boolean;
-  /** The codes of the messages that announce the difference. */
+  /** The codes of the translation's messages that told the user about this difference, such as `KP304`. */
   readonly codes: readonly string[];
   readonly sentence: string;
   readonly events: readonly string[];
@@ -23,7 +23,7 @@ interface ReportedDifference {
   readonly fates: readonly Fate[];
 }
 
-/** The result of a verification, as data. */
+/** The result of `kp2pcm verify`, before it is rendered as text, JSON or JUnit XML. */
 export interface VerificationReport {
   readonly format: 'kp2pcm.verify/1';
   readonly agrees: boolean;
@@ -38,7 +38,7 @@ export interface VerificationReport {
   /** Groups that Pacemaker cannot start on any node. Absent if there are none. */
   readonly neverStarted?: readonly string[];
   /**
-   * Codes of warnings about Keepalived behaviour that the election model does not cover. Only the text format shows
+   * The codes of the warnings about Keepalived behaviour that `verify` cannot simulate. Only the text output lists
    * them.
    */
   readonly notCompared?: readonly string[];
@@ -50,7 +50,10 @@ interface Run extends Pick<VerificationReport, 'seed' | 'tools' | 'pairsLeftOut'
   readonly diagnostics?: readonly Diagnostic[];
 }
 
-/** Builds the report of a verification. Unannounced differences are listed before announced ones. */
+/**
+ * Builds the result of `kp2pcm verify`. Unexpected differences come before those that the translation has already told
+ * the user about.
+ */
 export function buildVerificationReport(
   { scenarios, compared, differences, leftOut, neverStarted }: Verification,
   { pairsLeftOut, seed, tools, diagnostics = [] }: Run,
@@ -96,8 +99,8 @@ function reportDifference(difference: Difference): ReportedDifference {
 }
 
 /**
- * Lists announced differences that no scenario can trigger: scripts that release the VIPs by stopping Keepalived, and
- * groups that follow a promoted resource.
+ * Lists the known differences from Keepalived that no simulated failure can show. These come from scripts that stop
+ * Keepalived to release the VIPs, and from VIPs that follow a promoted resource.
  */
 function listUnsimulatedDifferences(
   diagnostics: readonly Diagnostic[],
@@ -139,7 +142,8 @@ function describeDifference(difference: Difference): string {
   const when = isEarly ? `${event}, until its checks have reported` : event;
   const keepalived = [...new Set(expected.map((nodes) => describeMove(before, nodes)))].join(' or ');
   const partly = !found.whole ? ', but not all of them' : found.lacksService ? ', without their service' : '';
-  // The active node may be one of the failed nodes, so the sentence must not claim that Pacemaker stops the VIPs.
+  // After a loss of quorum, the VIPs may have gone down with their failed node. The description therefore says "runs
+  // the VIPs on no node" instead of "stops the VIPs".
   const formerly = isMinority && found.nodes.length === 0 ? [] : before;
   return `${when}: Keepalived ${keepalived}, Pacemaker ${describeMove(formerly, found.nodes)}${partly} (${group})`;
 }
@@ -191,7 +195,9 @@ function renderText(report: VerificationReport): string {
   return `${lines.filter((line) => line !== false && line !== undefined).join('\n')}\n`;
 }
 
-/** The maximum number of source lines listed for one difference. */
+/**
+ * The maximum number of configuration lines that `verify` lists for one difference between Keepalived and Pacemaker.
+ */
 const mostLines = 12;
 
 function renderDifference({
@@ -221,8 +227,8 @@ function formatCount(count: number, what: string): string {
 }
 
 /**
- * Renders the report as JUnit XML, with one test case per difference. Announced differences pass, and unannounced ones
- * fail.
+ * Renders the result of `verify` as JUnit XML, with one test case per difference between Keepalived and Pacemaker. A
+ * test case fails unless the translation has told the user about the difference.
  */
 function renderJunit({ differences, scenarios, compared, tools }: VerificationReport): string {
   const failures = differences.filter(({ announced }) => !announced).length;

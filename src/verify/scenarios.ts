@@ -22,8 +22,8 @@ export interface ScenarioWishes {
   /** The minimum number of scenarios. Random scenarios are added until it is reached. */
   readonly count: number;
   /**
-   * The maximum number of scenarios. Single failures are always included. Without a maximum, all pairs of failures are
-   * included too.
+   * The maximum number of scenarios to simulate. Scenarios with a single failure are always included, even beyond the
+   * maximum. Without a maximum, all pairs of failures are included too.
    */
   readonly most?: number;
   readonly seed: number;
@@ -51,7 +51,10 @@ export function chooseScenarios(groups: readonly ElectionGroup[], options: Scena
   return { scenarios, pairsLeftOut: two.length - chosen.length };
 }
 
-/** Lists every failure of a node or a tracked object that can occur in these elections. */
+/**
+ * Lists every failure of a node, or of a tracked script, interface, file, process or BFD session, that can affect the
+ * given VRRP elections.
+ */
 export function changesOf(groups: readonly ElectionGroup[]): Change[] {
   const contenders = groups.flatMap((group) => group.contenders);
   const nodes = [...new Set(contenders.map(({ node }) => node))];
@@ -92,7 +95,8 @@ function listObjectFailures(
   const object = { kind, name };
   if (kind !== 'file')
     return [{ breaks: { kind: 'fails', node, object }, heals: { kind: 'recovers', node, object } }];
-  // A tracked file gets the smallest value, a typical value, a value large enough to cause FAULT, and a negative value.
+  // The simulation writes four values to a track_file: 1, a typical value, a value large enough to cause FAULT, and a
+  // negative value.
   const values = [...new Set([1, 20, weight === 0 ? 1 : Math.ceil(254 / Math.abs(weight))])];
   return [...values, -20].map((value) => ({
     breaks: { kind: 'writes', node, object, value },

@@ -27,8 +27,8 @@ import {
 import { describeEvent, describeMove } from './report.ts';
 
 /**
- * Returns the known configuration problems of the check or link that fails in an event. They explain why the failure
- * causes no failover.
+ * Returns the known configuration problems of the check or link that fails in an event. Such problems explain why the
+ * failure causes no failover.
  */
 function findProblemsOfFailedCheck(
   event: ClusterEvent | undefined,
@@ -107,7 +107,7 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
       const possible = settle(election, known, group.settled.masters, options);
       const nodesOf = (masters: Masters) => activeNodesIn(election, masters);
       const formerNodes = nodesOf(group.settled.masters);
-      // If Keepalived has several possible results, choose the one that matches Pacemaker's.
+      // If Keepalived's election can end in several ways, choose the result that has the VIPs where Pacemaker has them.
       group.settled = possible.find(({ masters }) => nodesOf(masters).join() === placement.nodes.join()) ??
         possible[0] ?? { masters: [], withinMs: 0 };
       const divergence =
@@ -146,7 +146,9 @@ export function simulate(subject: VerificationSubject, events: readonly ClusterE
   return steps;
 }
 
-/** Returns the initial state of each group, which the simulation updates from event to event. */
+/**
+ * Returns the initial state of each VRRP instance or sync group. The simulation updates that state after each event.
+ */
 function createGroupStates(subject: VerificationSubject) {
   return subject.elections.flatMap((election) => {
     const instance = findPlanInstance(election, subject.plan);

@@ -16,8 +16,9 @@ export function setOnlineNodes(cib: string, attributes: ReadonlyMap<string, Attr
 
 /**
  * Returns a CIB in which a failed node is back online.
- * The node's resource history is erased, as in a real cluster. Otherwise its resources would still appear active.
- * Migration records are erased too, because crm_simulate would treat them as migrations in progress.
+ * The node's resource history is erased, as in a real cluster, so that its resources no longer appear active.
+ * The records of migrate_to and migrate_from are erased too, because crm_simulate would treat them as still in
+ * progress.
  */
 export function bringNodeBackOnline(cib: string, node: string, attributes: Attributes): string {
   return cib
@@ -36,7 +37,8 @@ export function setNodeAttributes(cib: string, node: string, attributes: Attribu
 
 function createNodeStatePattern(node: string): RegExp {
   const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  // The match must be lazy. Otherwise it would run past the end of an empty element and include the next node.
+  // The regular expression must be non-greedy. Otherwise it would run past an empty <node_state/> and include the next
+  // node.
   return new RegExp(`<node_state [^>]*uname=${name}[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);
 }
 
@@ -61,10 +63,10 @@ function renderTransientAttributes(node: string, attributes: Attributes): string
 const kept = 2;
 
 /**
- * Reduces each group in a CIB and its plan to a few VIPs, because the run time of crm_simulate grows with the square of
- * their number (240 VIPs take 10 s per run).
- * Only VIPs without constraints of their own are removed. The stickiness of the remaining members is raised, so that
- * the group's total stays the same.
+ * Removes most VIPs from each resource group of a CIB and its plan, because the run time of crm_simulate grows with the
+ * square of the number of VIPs (240 VIPs take 10 s).
+ * VIPs that a constraint names are kept. The stickiness of the remaining members is raised, so that the group's total
+ * stays the same.
  */
 export function reduceVipCount(cib: string, plan: Plan): { readonly cib: string; readonly plan: Plan } {
   const { constraints, colocations, orders } = plan;
@@ -111,7 +113,8 @@ export function keepResourcesOf(cib: string, part: Plan): string {
     text.replace(
       new RegExp(`<${element}( [^>]*?)(?:/>|>[\\s\\S]*?</${element}>)`, 'g'),
       (whole, attributes) => {
-        // In the history of a clone, the ID may be followed by a colon and the instance number.
+        // In the resource history of the CIB, the ID of a clone instance may end in a colon and a number, such as
+        // `web:0`.
         const ids = attributes.matchAll(new RegExp(` (?:${references})="([^":]*)`, 'g'));
         return [...ids].every(([, id]) => kept.has(id)) ? whole : '';
       },

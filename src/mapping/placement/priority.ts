@@ -135,7 +135,8 @@ function reportPriorityOutOfRange({ nodes, source }: MovingGroup): Diagnostic[] 
       ? [{ at, below: 1 - base.value - lowest, above: base.value + highest - 254 }]
       : [];
   });
-  // The limit matters only if one node can exceed it and another node can at least reach it.
+  // A priority limit (1 or 254) matters only if weights can take one node beyond the limit, and another node at least
+  // to the limit.
   const meeting = (['below', 'above'] as const)
     .map((end) => ranges.flatMap(({ at, [end]: beyond }) => (beyond >= 0 ? [{ at, beyond }] : [])))
     .find((there) => there.length > 1 && there.some(({ beyond }) => beyond > 0));

@@ -72,13 +72,15 @@ export function checkLinks({ nodes: told }: Companion, nodes: readonly PlanNode[
 
 /** A unit, server, disk or directory that only one resource in the cluster may use. */
 interface Use {
-  /** The text that follows the name of the first service in the message, such as "runs the NFS server". */
+  /** The end of the conflict message "SERVICE already …", such as "runs the NFS server". */
   readonly words: string;
-  /** Identifies the thing that is used. It defaults to `words`. */
+  /**
+   * Identifies the systemd unit, server, disk or directory, so that two uses of it can be matched. Defaults to `words`.
+   */
   readonly key?: string;
   readonly detail?: string;
   readonly help: string;
-  /** True if there is no conflict between services that always run on the same node. */
+  /** True if two services may share the disk, provided that they always run on the same node. */
   readonly onlyApart?: true;
 }
 
@@ -92,7 +94,8 @@ function reportConflictingServices(
 ): Diagnostic[] {
   const known = new Map<string, Service>();
   return services.flatMap((service) => {
-    // The service name is removed for the comparison, because it is part of the placeholder of each secret.
+    // Services are compared without their names. The placeholder of a secret contains the name, so equal parameters
+    // would otherwise look different.
     const nameless = { ...service, name: { ...service.name, value: '' } };
     const uses = buildResources(nameless, [], '').primitives.flatMap(listExclusiveUses);
     const found = uses.flatMap(({ words, key = words, detail, help, onlyApart }) => {
@@ -137,8 +140,8 @@ function listExclusiveUses({ agent, attributes }: Primitive): Use[] {
 const usualApache = /^\/etc\/(?:httpd\/conf\/httpd|apache2\/(?:apache2|httpd))\.conf$/;
 
 /**
- * Identifies a server that a node can run only once. That is the NFS server, or a web server with a given
- * configuration, because two copies would share one PID file.
+ * Recognises a server of which a node can run only one copy: the NFS server, or nginx or Apache with a given
+ * configuration file. Two web servers with the same configuration would share one PID file.
  */
 function identifyExclusiveServer(program: string, { configfile = '' }: Primitive['attributes']): Use | [] {
   if (/^(?:ocf:heartbeat:nfsserver|unit nfs-(?:(?:kernel-)?server|ganesha))$/.test(program))
@@ -206,8 +209,8 @@ export function checkServices({ services }: Companion, groups: readonly MovingGr
   const used = reportConflictingServices(services, groups);
   return [
     ...used,
-    // Two NFS servers are already an error, and their fsids would always clash because both number their exports from
-    // 1.
+    // Skip the fsid check after a conflict between services. Two NFS services, for example, both number their exports
+    // from 1, which would only cause a second error.
     ...(used.length === 0 ? reportDuplicateFsids(services) : []),
     ...reportStartOrderCycles(services),
     ...services.flatMap(reportUnsupportedAgent),
@@ -215,8 +218,8 @@ export function checkServices({ services }: Companion, groups: readonly MovingGr
 }
 
 /**
- * Reports clones whose `after` settings form a cycle. Pacemaker 2.1.5 rejects such a transition and starts none of
- * them.
+ * Reports cloned services in kp2pcm.yaml whose `after` settings form a cycle. Pacemaker 2.1.5 would start none of these
+ * services.
  */
 function reportStartOrderCycles(services: readonly Service[]): Diagnostic[] {
   const waits = new Map(

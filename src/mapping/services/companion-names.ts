@@ -84,8 +84,8 @@ function reportConflictingScores(
 }
 
 /**
- * Reports each service or fencing device whose name is already used as an ID, ignoring case. Its resources have IDs
- * that begin with its name, such as `export-server` or `web-clone`, so those are checked too.
+ * Reports each service or fencing device in kp2pcm.yaml whose name is already a resource ID, ignoring case. IDs that
+ * are derived from the name, such as `web-clone` for `web`, are checked too.
  */
 function reportTakenNames(
   named: readonly { readonly name: Located<string> }[],

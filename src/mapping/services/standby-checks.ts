@@ -16,7 +16,7 @@ import {
 } from '../../keepalived/election.ts';
 import { pacemakerFindings } from '../findings.ts';
 
-/** A check that tests a service which the notify scripts of the same node stop. */
+/** A tracked script or process that fails on a standby node, because a notify script stops the tested service there. */
 interface StandbyCheck {
   readonly node: string;
   readonly object: TrackedObject;
@@ -56,7 +56,7 @@ function findChecksOfStoppedServices(contender: Contender): StandbyCheck[] {
   );
 }
 
-/** The problem that such a check causes under Keepalived, worded for a warning. */
+/** The warning text for a check that always fails on standby nodes. It says what goes wrong under Keepalived. */
 interface Effect {
   readonly summary: string;
   readonly detail: string;
@@ -102,7 +102,8 @@ function describeIneffectiveWeight(
   { object, stopped }: StandbyCheck,
 ): Effect | undefined {
   if (stopped.state !== 'backup') return undefined;
-  // The simulation assumes that a guessed dependency is real. The warning states that it is a guess.
+  // kp2pcm may only have guessed which service the check tests. The simulation treats the guess as a fact, and the
+  // warning says that it is a guess.
   const group = withTracked(given, (tracked) =>
     tracked.map((one) =>
       one.stopped && one.name === object.name ? { ...one, stopped: { ...one.stopped, isGuess: false } } : one,

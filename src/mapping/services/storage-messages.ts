@@ -8,7 +8,10 @@ import type { RuleContext } from '../rule.ts';
 import { isFencingEnabled } from '../rule.ts';
 import { storageFindings } from './storage-findings.ts';
 
-/** Reports the disks and NFS servers that notify scripts manage, and records an outcome for each replaced script. */
+/**
+ * Reports the disks and NFS servers that notify scripts manage. Also records which of these scripts are replaced by
+ * Pacemaker resources.
+ */
 export function reportStorage(context: RuleContext): Contribution {
   const { storageScripts } = context.services;
   return {

@@ -15,7 +15,7 @@ export const processScripts: Rule = {
     );
     const isShared = own.length === nodes.length && own.every(({ content }) => content === own[0]?.content);
     return {
-      // If every node of the cluster gets the same file, the plan lists that file only once.
+      // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
       files: isShared ? configurations.slice(0, 1).flatMap(buildDropIn) : own,
       outcomes: cluster.configurations.flatMap((node) => [
         ...assignProcessScriptOutcomes(node),

@@ -44,8 +44,8 @@ const describeDefaultWeight = (block: string) =>
   `This becomes the score of the location rule, unless the ${block} entry has its own weight.`;
 
 /**
- * How often the agent reads a tracked file or counts processes. Keepalived did not poll, because the kernel notified it
- * of each change.
+ * How often the resource agents for track_file and vrrp_track_process poll. Keepalived did not poll, because the kernel
+ * notified it of each change.
  */
 const pollInterval = '1s';
 
@@ -183,10 +183,11 @@ const processes: CheckKind<TrackedProcess> = {
 };
 
 /**
- * Returns a ping agent that sets an attribute to 1 while a host answers, and to 0 otherwise. Every second it sends
- * three packets within half a second, and one answer is enough.
- * The detection time of two to four seconds is calculated, not measured: up to 1 s until the next monitor, 1.5 s for
- * the answers, and 1 s of dampening. fping is turned off because it takes different options.
+ * Returns an ocf:pacemaker:ping resource that sets a node attribute to 1 while a host answers, and to 0 otherwise.
+ * Every second it sends three packets within half a second, and one answer is enough.
+ * A failure is detected in 2 to 4 s (calculated, not measured): up to 1 s until the next monitor, 1.5 s for the
+ * answers, and 1 s of dampening.
+ * fping is turned off because its options differ from those of ping.
  */
 function createPingAgent(
   host: string,
@@ -266,7 +267,7 @@ function computeDetectionTimeMs({ minRxMs, multiplier }: BfdSession): number {
   return minRxMs * multiplier;
 }
 
-/** The kind of check for track scripts that only ping a host. */
+/** Describes how a vrrp_script that only pings a host is translated to ocf:pacemaker:ping. */
 const pings: CheckKind<VrrpScript | TrackedProcess> = {
   rule: 'ping-script',
   sentence:
@@ -304,8 +305,8 @@ const pings: CheckKind<VrrpScript | TrackedProcess> = {
 };
 
 /**
- * Collects the checks that the resource groups need, and gives them resource IDs and attribute names in the order of
- * their first use.
+ * Collects the scripts, interfaces, files, processes and BFD sessions that the instances track. Each gets a resource ID
+ * and a node attribute name, in the order of first use.
  */
 export function buildChecks(
   cluster: FailoverCluster,
@@ -335,14 +336,14 @@ function buildChecksOfKind<One extends Definition>(
 ): ObjectCheck<One>[] {
   const prefix = attributePrefixes[kind.kind];
   const names = [...new Set(effects.map(({ name }) => name))];
-  // The definitions are indexed by name, because there may be thousands of them.
+  // Each node's definitions of tracked objects are indexed by name, because there may be thousands of them.
   const defined = configurations.map((configuration) => ({
     node: configuration.node,
     byName: new Map(kind.definedIn(configuration, names).map((definition) => [definition.name, definition])),
   }));
   const undescribed = nodes.flatMap(({ name, file }) => (file === undefined ? [name] : []));
-  // The effects are sorted by node, so that the IDs do not depend on the order of the configuration files on the
-  // command line.
+  // The track_file entries are sorted by node, so that the resource IDs do not depend on the order of the configuration
+  // files on the command line.
   const inOrder = kind.kind === 'file' ? [...effects].sort((a, b) => compareText(a.node, b.node)) : effects;
   return [...groupedBy(inOrder, checkKeyOf)].map(([key, own]) => {
     const [{ name, weight, reverse }] = own;
@@ -360,7 +361,8 @@ function buildChecksOfKind<One extends Definition>(
         ...variant,
         id: ids.reserveId(index === 0 ? id : `${id}-${variant.nodes[0]}`),
         attribute: index > 0 && kind.hasOwnAttributes ? ids.reserveAttributeName(prefix, name) : attribute,
-        // Nodes whose configuration file was not given run the first variant.
+        // If the nodes define a check differently, a node whose keepalived.conf was not given uses the first
+        // definition.
         nodes: index === 0 ? [...variant.nodes, ...undescribed] : variant.nodes,
       };
     });
@@ -369,8 +371,8 @@ function buildChecksOfKind<One extends Definition>(
 }
 
 /**
- * Groups the nodes whose definitions result in the same agent. The groups are sorted by node name, so that the IDs do
- * not depend on the order of the configuration files.
+ * Groups the nodes that can share one clone for a check, because their definitions give the same resource parameters.
+ * The groups are sorted by node name, so that resource IDs do not depend on the order of the configuration files.
  */
 function groupNodesByAgent<One extends Definition>(
   { agent }: CheckKind<One>,
@@ -389,7 +391,10 @@ function groupNodesByAgent<One extends Definition>(
     .sort(({ nodes: [one = ''] }, { nodes: [other = ''] }) => compareText(one, other));
 }
 
-/** The rules that turn tracked objects into agents, node attributes and location rules. */
+/**
+ * The mapping rules that turn tracked scripts, interfaces, files, processes and BFD sessions into cloned resources,
+ * node attributes and location rules.
+ */
 export const trackRules: readonly Rule[] = [
   createCheckRule(scripts, ({ groups }) => ({
     outcomes: groups
@@ -414,8 +419,8 @@ export const trackRules: readonly Rule[] = [
 ];
 
 /**
- * Handles a BFD session that Keepalived never opens and that is therefore always down. With weight 0, it bans the group
- * from the node.
+ * Translates a tracked BFD session that Keepalived never opens, and that is therefore always down. If the session has
+ * weight 0, the resource group is banned from the node.
  */
 function countSessionAsDown(group: MovingGroup, effect: TrackEffect): Contribution {
   const { id } = group;
@@ -450,9 +455,9 @@ function reportSlowerDetection({ name, session, directive }: Partial<BfdInstance
 const name = 'first-report';
 
 /**
- * This rule keeps a starting node from taking a resource group before its checks have reported. Keepalived waits for
- * the first success of a check with weight 0. For other checks it waits three advert intervals, which is enough for
- * most of them. Without this rule, Pacemaker would move the group before the agents have started.
+ * Keeps a node that has just started from taking over a resource group before the node's checks have a result.
+ * Keepalived waits too: for the first success of a check with weight 0, and otherwise for three advert intervals, which
+ * is enough for most checks.
  */
 export const firstReport: Rule<PlacementContext> = {
   name,

@@ -31,12 +31,15 @@ import {
 import type { Rule, RuleContext } from '../rule.ts';
 
 /**
- * The outcomes of a block that defines a tracked object. `lines` has the outcomes of its lines by keyword, where a
- * plain string is the reason for the outcome "equivalent".
+ * What the report says about a block such as vrrp_script, and about the lines in it. `lines` maps each keyword to its
+ * outcome. A plain string there means "equivalent", with that string as the reason.
  */
 type DefinitionOutcome = FateInWords & {
   readonly lines: Readonly<Record<string, string | FateInWords>>;
-  /** The outcome of the lines that `lines` does not list. If it is absent, those lines get their default outcome. */
+  /**
+   * What the report says about the lines of the block whose keyword is not in `lines`. If absent, those lines get their
+   * default outcome.
+   */
   readonly rest?: FateInWords;
 };
 
@@ -57,8 +60,8 @@ export function assignDefinitionOutcomes(
 }
 
 /**
- * Assigns an outcome to each line of a tracking entry. An entry that only some members of a sync group have is
- * approximate, because its weight applies to the whole group in Pacemaker.
+ * Records for the report how an entry of a block such as track_script was translated. If only some instances of a sync
+ * group have the entry, the translation is "approximate", because Pacemaker applies the weight to the whole group.
  */
 export function assignEntryLineOutcomes(
   { from }: TrackEffect,
@@ -74,7 +77,7 @@ export function assignEntryLineOutcomes(
   );
 }
 
-/** Assigns outcomes to a group's tracking entries of one kind, and to the `track_…` blocks that contain them. */
+/** Records for the report how a group's blocks of one kind, such as track_script, and their entries were translated. */
 function assignEntryOutcomes(
   { kind, states, fidelity = 'equivalent', isPart, entryReason }: CheckKind,
   group: MovingGroup,
@@ -99,8 +102,9 @@ function assignEntryOutcomes(
 }
 
 /**
- * Assigns outcomes to all blocks that define tracked objects of one kind, on every node. A block that no group tracks
- * is not needed. A block that the health check of a real server uses is left to the rule for virtual servers.
+ * Records for the report how each defining block of one kind, such as vrrp_script, was translated.
+ * A block that no instance tracks is marked "not needed".
+ * A block that a real server's health check uses is skipped, because the rule for virtual servers handles it.
  */
 function assignOutcomesToDefinitions(
   kind: CheckKind,
@@ -143,8 +147,8 @@ function listObjectsOfHealthChecks({ virtualServers }: NodeConfiguration): Reado
 }
 
 /**
- * Reports the checks that two nodes define differently. A file that is tracked with several weights is reported only
- * once.
+ * Reports blocks such as vrrp_script that have the same name but different settings on two nodes. A track_file that is
+ * used with several weights is reported only once.
  */
 function reportDifferingDefinitions(
   { keyword }: CheckKind,
@@ -178,15 +182,15 @@ function describeEffect({ name, weight, reverse }: TrackEffect, states: CheckKin
 }
 
 /**
- * Describes how one kind of tracked object is translated. An agent monitors the object and stores the result in a node
- * attribute, and the object's weight becomes location rules.
+ * Describes how one kind of tracked object (script, interface, file, process or BFD session) is translated. A resource
+ * agent stores the object's state in a node attribute, and location rules apply the object's weight.
  */
 export interface CheckKind<One extends Definition = Definition> {
-  /** The name of the mapping rule for this kind. */
+  /** The name of the mapping rule that translates this kind of tracked object, such as `track-script`. */
   readonly rule: string;
   readonly sentence: string;
   readonly kind: TrackedKind;
-  /** If set, the node attributes of this kind get this prefix instead of the default one. */
+  /** Replaces the default prefix, such as `kp_interface`, in the names of the node attributes that hold the results. */
   readonly attributePrefix?: string;
   checksIn(context: RuleContext): readonly ObjectCheck<One>[];
   /**
@@ -194,39 +198,54 @@ export interface CheckKind<One extends Definition = Definition> {
    * @param tracked the names of all tracked objects of this kind
    */
   definedIn(configuration: NodeConfiguration, tracked: readonly string[]): readonly One[];
-  /** The word for this kind in messages, such as `script`. Interfaces have none, because no block defines them. */
+  /**
+   * The word that messages use for this kind of tracked object, such as `script`. Absent for interfaces, which no block
+   * defines.
+   */
   readonly noun?: string;
-  /** The keyword of the defining block, which is used in the message about nodes with different definitions. */
+  /**
+   * The keyword that defines the tracked object, such as `vrrp_script`. It appears in the message about nodes whose
+   * definitions differ.
+   */
   readonly keyword?: string;
   /**
-   * True if this kind covers only some objects of another kind, whose rule handles the remaining objects and the
-   * blocks.
+   * True for a special case of another kind of check, such as track scripts that only ping. The rule of the general
+   * kind then reports on the `track_…` blocks and on all other objects.
    */
   readonly isPart?: true;
-  /** True if the agent runs only on nodes that track the object, and not on nodes that merely define it. */
+  /**
+   * True if the resource agent runs only on nodes where an instance tracks the object, such as a track_file. Otherwise
+   * the agent runs on every node that defines the object.
+   */
   readonly runsWhereTracked?: true;
   /**
-   * True if each variant needs its own attribute. pcs refuses two ocf:pacemaker:ping resources that set the same
-   * attribute.
+   * True if nodes that define a check differently need separate node attributes. pcs refuses two ocf:pacemaker:ping
+   * resources that set the same attribute.
    */
   readonly hasOwnAttributes?: true;
   /**
-   * Returns the agent that monitors the object, or undefined if no agent can. Nodes with equal agents share one
-   * resource.
+   * Returns the resource agent and parameters that monitor a tracked object, or undefined if no agent can. Nodes with
+   * equal results share one clone.
    */
   agent(definition: One, attribute: string): WatchingAgent | undefined;
   /** How closely the location rules match Keepalived's weights. The default is "equivalent". */
   readonly fidelity?: 'exact' | 'equivalent';
   /**
-   * For each state of the object, the attribute comparison that detects it and its wording in messages. It is absent if
-   * the value of the attribute is itself the score.
+   * The node attribute values that mean "up" and "down" for the tracked object, and the words that messages use for
+   * them. Absent for track_file, whose node attribute is itself the score.
    */
   readonly states?: Readonly<Record<'up' | 'down', AttributeState>>;
-  /** Returns the outcomes of the block that defines a monitored object. */
+  /** Returns what the report says about the block that defines a tracked object, such as vrrp_script. */
   outcome?(watched: Variant<One>): DefinitionOutcome;
-  /** The outcomes of the defining block if the object is tracked but no agent can monitor it. */
+  /**
+   * What the report says about the definition of a tracked object that no resource agent can monitor, such as a BFD
+   * session that is never opened.
+   */
   readonly unwatched?: DefinitionOutcome;
-  /** Returns the reason for the outcome of a tracking entry. By default, the reason describes the location rule. */
+  /**
+   * Returns the report's explanation of what an entry in a block such as track_interface becomes. By default, the
+   * explanation describes the location rule.
+   */
   entryReason?(effect: TrackEffect, group: string): string;
 }
 
@@ -238,8 +257,8 @@ export type WatchingAgent = Omit<PrimitiveParts, 'id' | 'origin'> & {
 };
 
 /**
- * A comparison that detects one state of a tracked object. It is false while the attribute is not set yet, and the rule
- * `first-report` covers that time.
+ * A comparison of a node attribute that tells whether a tracked object is up, or whether it is down. The comparison is
+ * false until the first check has set the attribute. The mapping rule `first-report` covers that time.
  */
 type AttributeState = readonly [LocationRule['operation'], value: string, words: string];
 
@@ -273,8 +292,8 @@ export function createCheckRule(kind: CheckKind, besides: Rule['apply'] = () => 
 }
 
 /**
- * Builds the cloned agent for one variant of a check. The clone is banned from nodes that define the check differently
- * or do not need it.
+ * Builds the clone that runs one definition of a check. The clone is banned from nodes that define the check
+ * differently or do not need the check.
  */
 function buildCheckClone(
   { rule, noun, agent }: CheckKind,
@@ -312,8 +331,8 @@ function buildWeightRules(kind: CheckKind, group: MovingGroup, checks: PlacedChe
       const known = checks.get(checkKeyOf(rule.effect));
       return known && !known.check.notCountedBy?.has(group.id) ? [{ ...known, ...rule }] : [];
     });
-  // The rules follow the order of the checks. Checks that run only on some nodes keep the order of the group's tracking
-  // entries.
+  // Location rules are sorted in the order of the cluster's list of checks. Rules for tracked files and interfaces keep
+  // the order in which the group's instances list them.
   if (!kind.runsWhereTracked) rules.sort((one, other) => one.place - other.place);
   return rules.flatMap(({ check: { variants }, ...rule }) =>
     variants

@@ -8,8 +8,8 @@ import type { Rule } from '../rule.ts';
 import { type CheckKind, createCheckRule } from './check-rule.ts';
 
 /**
- * Each run of ethmonitor costs about 0.1 s of CPU time. With this interval, a VIP still moves within 5 s of a link
- * failure.
+ * The monitor interval of ethmonitor, in seconds. Each run costs about 0.1 s of CPU time. At this interval, a VIP still
+ * moves within 5 s of a link failure.
  */
 const linkIntervalS = 3;
 
@@ -26,8 +26,8 @@ const common: Omit<CheckKind<Definition>, 'agent'> = {
 };
 
 /**
- * The link check of each profile. The two agents give 0 and 1 opposite meanings, so they must use different attributes.
- * Otherwise converting a cluster to the other profile would stop the VIPs.
+ * How the standard and the fast profile monitor a tracked interface. Their resource agents give 0 and 1 opposite
+ * meanings, so each has its own node attribute. With a shared attribute, a change of profile would stop the VIPs.
  */
 export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> = {
   standard: {
@@ -35,7 +35,8 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     attributePrefix: 'ethmonitor',
     agent: ({ name }, attribute) => ({
       agent: 'ocf:heartbeat:ethmonitor',
-      // By default the agent also sends ARP requests, and retries for 40 s before it reports a link as down.
+      // Without these parameters, ethmonitor also sends ARP requests, and retries for 40 s before it reports a link as
+      // down.
       attributes: { interface: name, name: attribute, link_status_only: 'true', repeat_count: '1' },
       operations: `${linkIntervalS}s`,
       does: `monitors the link of ${name} and sets ${attribute} to 1 if it is up and 0 if it is down`,
@@ -47,8 +48,8 @@ export const linkChecks: Readonly<Record<AgentProfile, CheckKind<Definition>>> =
     agent: ({ name }, attribute) => ({
       agent: 'ocf:kp2pcm:track',
       attributes: { interface: name, name: attribute },
-      // The monitor can be slow because the watcher calls the agent at each link change. The monitor only has to
-      // replace a watcher that hangs.
+      // A long monitor interval is enough, because kp2pcm-watcher.service reports each link change at once. The monitor
+      // only has to restart that service if it hangs.
       operations: '30s',
       meta: retriedAfterFailure,
       does: `monitors the link of ${name} and sets ${attribute} to 0 if it is up and 1 if it is down`,
@@ -67,7 +68,8 @@ const assignUntrackedInterfaceOutcomes: Rule['apply'] = ({ groups }) => ({
 
 const watcherFile: PlanFile = {
   path: watcherPath,
-  // The watcher is not executable, because Pacemaker would list an executable file in this directory as an agent.
+  // watcher.py is not executable, because Pacemaker would list an executable file in this directory as a resource
+  // agent.
   mode: '0644',
   content: agentText['watcher.py'],
   why: 'program of kp2pcm-watcher.service, which reports link changes and deleted VIPs to the agents',
