@@ -2,12 +2,12 @@ import { effectivePriority, usualConditions } from '../keepalived/election.ts';
 import { buildElectionGroups } from './election-groups.ts';
 import type { FailoverCluster, Member } from './failover-cluster.ts';
 
-/** Returns the priority that a member advertises while all its checks succeed. */
+/** Returns the priority that a VRRP instance advertises on one node while all its checks succeed. */
 export type HealthyPriority = (member: Member) => number;
 
 /**
- * Computes each member's priority while all checks succeed, which is its `priority` line plus the weights that apply
- * then.
+ * Computes the priority of each VRRP instance on each node while all checks succeed. That is the configured `priority`
+ * plus the weights that successful checks add.
  */
 export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority {
   const entries = buildElectionGroups(cluster).flatMap((group) =>
@@ -18,8 +18,8 @@ export function findHealthyPriorities(cluster: FailoverCluster): HealthyPriority
       }),
     ),
   );
-  // The span of the vrrp_instance line can serve as key, because each node has its own span objects even for a shared
-  // file.
+  // The source position of the vrrp_instance line identifies an instance on one node. This works even if the nodes
+  // share a file, because the map compares by identity and each node has its own position objects.
   const byInstanceLine = new Map(entries);
   return ({ configured }) =>
     byInstanceLine.get(configured.directive.directive.span) ?? configured.priority.value;

@@ -15,7 +15,8 @@ export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
   for (const sharing of indexHosts(active, listVipKeys).values()) sets.merge(sharing);
   const hasPartner = new Set(sets.partition(active).flatMap((group) => (group.length > 1 ? group : [])));
   for (const electing of indexHosts(active, listElectionKeys).values()) {
-    // Two groups that each share VIPs are never merged, because many unrelated clusters use the same virtual_router_id.
+    // Two groups of hosts are never merged if each is already connected by a shared VIP, because many unrelated
+    // clusters use the same virtual_router_id.
     const established = new Set(
       electing.filter((host) => hasPartner.has(host)).map((host) => sets.find(host)),
     );
@@ -27,8 +28,8 @@ export function groupHosts<T extends Host>(hosts: readonly T[]): T[][] {
 }
 
 /**
- * Returns a function that tests whether two nodes are in different clusters. That is certain only if each node has a
- * partner of its own, because a node without a partner may simply have a mistyped VIP.
+ * Returns a function that tests whether two nodes are certainly in different clusters. That requires that each of the
+ * two forms a cluster with some other node. A node that matches no other node may simply have a mistyped VIP.
  */
 export function createSeparationTest(
   configurations: readonly NodeConfiguration[],
@@ -49,7 +50,10 @@ export function listIdentifyingVips({ addresses }: VrrpInstance): IpAddress[] {
     .filter((address) => address.value !== 0n && !isLinkLocal(address) && !isLoopback(address));
 }
 
-/** Returns a key that is equal on all members of a unicast instance, or undefined if not all members are known. */
+/**
+ * Returns the source address and the unicast peers of an instance as one sorted string, which is equal on all nodes of
+ * a cluster. Returns undefined if the instance has no unicast_src_ip or no peers.
+ */
 export function identifyUnicastMembers({ sourceAddress, unicastPeers }: VrrpInstance): string | undefined {
   if (!sourceAddress.value || unicastPeers.length === 0) return undefined;
   const members = [sourceAddress.value, ...unicastPeers.map(({ address }) => address)];
@@ -61,12 +65,13 @@ function listVipKeys(instance: VrrpInstance): string[] {
 }
 
 /**
- * Returns the keys by which instances are matched. Instances with an equal key probably take part in the same election.
+ * Returns lookup keys for a VRRP instance, such as its virtual_router_id with its network. Instances that share a key
+ * probably take part in the same election.
  */
 function listElectionKeys(instance: VrrpInstance): string[] {
   const election = `${instance.family} ${instance.virtualRouterId.value}`;
   const members = identifyUnicastMembers(instance);
-  // Many VIPs have no prefix length, so the network is assumed to have the usual size.
+  // Many VIPs have no prefix length, so the network is assumed to be a /24 for IPv4 and a /64 for IPv6.
   const networks = listIdentifyingVips(instance).map(
     ({ family, value }) => value >> (family === 'ipv4' ? 8n : 64n),
   );

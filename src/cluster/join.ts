@@ -18,7 +18,7 @@ import { clusterFindings } from './findings.ts';
 import { createSeparationTest } from './host-groups.ts';
 import { checkAdverts } from './unicast-peers.ts';
 
-/** Joins the nodes' configurations into failover groups, and reports where the nodes disagree. */
+/** Merges the configurations of all nodes into one model of the cluster, and reports where the nodes disagree. */
 export function joinConfigurations(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
@@ -125,7 +125,7 @@ function joinInstances(configurations: readonly NodeConfiguration[]): FailoverIn
     const isExcluded = (other: string): boolean => other === node || areSeparate(node, other);
     for (const instance of instances) {
       const keys = listMatchKeys(instance);
-      // The first node has no earlier nodes to match, and instances of the same node are never partners.
+      // No match is searched for on the first node, because an instance can only match an instance of an earlier node.
       const draft = (place === 0 ? undefined : findMatchingInstance(index, isExcluded, keys)) ?? [];
       drafts.add(draft);
       draft.push({ node, configured: instance });
@@ -168,8 +168,8 @@ function findMatchingInstance(
     const found = [...(index.get(key) ?? [])].filter(
       (members) => !members.some((member) => isExcluded(member.node)),
     );
-    // If several instances match by virtual_router_id or interface alone, the match is ambiguous, and the next key is
-    // tried.
+    // If several instances have the same virtual_router_id or interface but neither the name nor a VIP matches, the
+    // match is ambiguous. The loop then tries the next criterion.
     if (found.length === 1 || (found.length > 1 && /name|address/.test(key))) return found[0];
   }
   return undefined;
@@ -185,9 +185,9 @@ function chooseInstanceName(members: Members): string {
 }
 
 /**
- * Joins the VIPs of all members, in order of first appearance. A VIP that a node lists twice on one interface counts
- * once. The same VIP on a second interface counts separately, and is matched across nodes by position, because
- * interface names may differ.
+ * Merges the VIPs that an instance has on all its nodes, in order of first appearance. A VIP that a node lists twice on
+ * one interface counts once. The same VIP on a second interface counts separately, and is matched across nodes by
+ * position, because interface names may differ.
  */
 function joinAddresses(members: Members): FailoverAddress[] {
   const keys = new Map<MemberOf<VirtualAddress>, string>();

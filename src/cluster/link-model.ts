@@ -15,7 +15,8 @@ export function classifyInterfaces(
 ): { readonly tracked: TrackedObject[]; readonly untracked: string[] } {
   const trackingLines = new Map<string, BoundDirective | undefined>();
   const addInterface = (name: string | undefined, isTracked: boolean, line: BoundDirective) => {
-    // The loopback interface is always up. An interface that is tracked once stays tracked.
+    // The loopback interface is skipped, because it is always up. An interface that one line tracks stays tracked, even
+    // if a later line has no_track.
     if (name === undefined || name === 'lo' || trackingLines.get(name)) return;
     trackingLines.set(name, isTracked ? line : undefined);
   };

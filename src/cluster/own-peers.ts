@@ -17,7 +17,7 @@ interface OwnAddress {
 /**
  * Reports unicast peers that the same file also uses as an address of the node itself.
  * @param reported instances whose source address another message already covers
- * @param fixed the keys of VIPs that a node owns permanently
+ * @param fixed the VIPs of instances with priority 255, which their node has permanently
  */
 export function findOwnPeers(
   { instances }: NodeConfiguration,
@@ -33,15 +33,15 @@ export function findOwnPeers(
     const peers = listOtherPeers(instance);
     const found = peers.flatMap((peer) => {
       const [own] = ownAddresses.get(addressKey(peer.address)) ?? [];
-      // The same link-local address may be used on different links.
+      // A link-local address is never a conflict, because two nodes may use the same one on different links.
       return own && !isLinkLocal(peer.address) ? [{ instance, peer, own }] : [];
     });
-    // Some files list every node as a peer, including their own. That is harmless if a real peer remains and the
-    // instance sets no source address.
+    // Some configurations list every node in unicast_peer, including the local node. That is harmless if the list also
+    // has another node and the instance sets no unicast_src_ip.
     const listsAllNodes = found.length < peers.length && !instance.sourceAddress.value;
     return listsAllNodes ? [] : found.slice(0, 1);
   });
-  // Two instances with swapped addresses conflict with each other. Only the later one is reported.
+  // If two instances each list the address of the other as a unicast peer, only the later instance is reported.
   const byInstance = new Map(conflicts.map((conflict, place) => [conflict.instance, { ...conflict, place }]));
   const isReportedLater = (instance: VrrpInstance, { instance: other }: OwnAddress, place: number) => {
     const counterpart = byInstance.get(other);

@@ -29,7 +29,7 @@ export function checkAdverts(cluster: FailoverCluster): Diagnostic[] {
   const wrong = findUnusableSources(instances, configurations);
   const unsure = new Set(configuredIn({ instances: [...wrong.keys()] }));
   const isWhole = configurations.length > 1 && configurations.length === cluster.configurations.length;
-  // An address owner has its VIPs permanently, so its peers may send adverts to them.
+  // A node with priority 255 (the VRRP address owner) has its VIPs permanently, so its peers may send adverts to them.
   const owners = configuredIn({ instances }).filter(({ priority }) => priority.value === ownerPriority);
   const fixed = new Set(
     owners.flatMap(({ addresses }) => addresses.map(({ address }) => addressKey(address))),

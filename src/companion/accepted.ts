@@ -4,8 +4,8 @@ import type { AcceptedMessage } from './companion.ts';
 import { companionFindings } from './findings.ts';
 
 /**
- * Turns each warning that kp2pcm.yaml accepts into a note with the user's reason, and reports entries that match no
- * warning.
+ * Turns each warning that is listed under `accepted` in kp2pcm.yaml into a note with the user's reason. Also reports
+ * `accepted` entries that match no warning.
  */
 export function applyAcceptedEntries(
   diagnostics: readonly Diagnostic[],

@@ -35,7 +35,10 @@ export type CompanionFencing =
 
 export type FenceDevice = { readonly name: Located<string> } & Read<typeof device>;
 
-/** A node that a device can fence. `plug` is the node's name on the device, if that differs from the node name. */
+/**
+ * A node that a fencing device can fence. `plug` is the name by which the device knows the node, if that differs from
+ * the node name.
+ */
 export interface FencedNode {
   readonly node: Located<string>;
   readonly plug?: string;
@@ -48,8 +51,8 @@ export interface FenceLevels {
 }
 
 /**
- * A plug name must not contain spaces, semicolons or colons, because Pacemaker splits its host lists at these
- * characters.
+ * Validates the name by which a fencing device knows a node. The name must not contain spaces, semicolons or colons,
+ * because Pacemaker splits pcmk_host_map at these characters.
  */
 const plug = stringShape({
   takes: 'a name without spaces, `;`, `:` and `\\`',
@@ -106,7 +109,7 @@ const settings = mappingShape({
   ),
 });
 
-/** The shape of the `fencing` key, which is either `none` or a mapping with the fencing devices. */
+/** The schema of the `fencing` key of kp2pcm.yaml, which is either `none` or a mapping with the fencing devices. */
 export const fencing: Shape<CompanionFencing> = chooseShapeByKind<CompanionFencing>({
   scalar: withConversion(enumShape(['none']), (_, { at }) => ({ kind: 'none', at })),
   mapping: withConversion(withSchemaName('fencing', 'Fencing', settings), (read, { at }) => ({

@@ -63,7 +63,10 @@ const secretReference: Shape<SecretReference> = withSchemaName(
 
 type Value = string | SecretReference;
 
-/** The shape of a secret parameter. It accepts only a reference, and rejects a literal secret without printing it. */
+/**
+ * The schema of an agent parameter that holds a secret. The value must name a file or an environment variable. A
+ * literal secret is rejected without being printed.
+ */
 const onlyReference: Shape<Value> = {
   ...secretReference,
   read(value, reading) {
@@ -83,8 +86,8 @@ function toParameter({ value: name, at }: Located<string>, value: Value): Parame
 const textOrReference = chooseShapeByKind<Value>({ scalar: anyText, mapping: secretReference });
 const secrets = { pattern: secretName, shape: onlyReference };
 
-/** The shape of an agent's parameters. Secret parameters must be given as references. */
+/** The schema of an agent's parameters. A secret must be given as the name of a file or an environment variable. */
 export const parameters = entriesShape(parameterName, textOrReference, toParameter, secrets);
 
-/** The shape of a resource's meta attributes. They never hold secrets. */
+/** The schema of a resource's meta attributes, which never hold secrets. */
 export const metaAttributes = entriesShape(parameterName, anyText, toParameter);

@@ -162,8 +162,9 @@ class Conversion {
   readonly diagnostics: Diagnostic[] = [];
   private readonly place: PlaceOf;
   private readonly text: string;
-  /** `anchors` maps each anchor name to its latest node. `open` holds the collections that enclose the current node. */
+  /** Maps each YAML anchor name to the node that most recently defined it. */
   private readonly anchors = new Map<string, ParsedNode>();
+  /** The lists and mappings that enclose the current YAML node. An alias must not refer to one of them. */
   private readonly open = new Set<ParsedNode>();
   private values = 0;
 

@@ -53,8 +53,8 @@ export type ServicePlace =
     };
 
 /**
- * An instance that depends on a cloned service. It prefers nodes where the service runs by `score`, or requires such a
- * node if the score is INFINITY.
+ * A VRRP instance that depends on a service that runs on every node. `score` is added to the instance's score on each
+ * node where the service is running. With INFINITY, the instance can run only on such a node.
  */
 export interface NeededBy {
   readonly instance: Located<string>;
@@ -176,7 +176,7 @@ const defineOperationShape = (name: ServiceOperation['name']): Shape<ServiceOper
 
 const { scalar: oneMonitor, list: monitors } = acceptItemOrList(defineOperationShape('monitor'));
 
-/** The shape of the `operations` key of a service. */
+/** The schema of the `operations` key of a service in kp2pcm.yaml. */
 const operations: Shape<readonly ServiceOperation[]> = withSchemaName(
   'operations',
   'The operations',
@@ -277,7 +277,7 @@ const service = withConversion(shape, (read): Omit<Service, 'name'> | undefined 
   return what && { what, place, parameters: read.parameters, operations: read.operations, meta: read.meta };
 });
 
-/** The shape of the `services` key, which maps user-chosen names to services. */
+/** The schema of the `services` key of kp2pcm.yaml, which maps user-chosen names to services. */
 export const services: Shape<readonly Service[]> = namedObjectsShape(
   resourceName,
   withSchemaName('service', 'A service', service),

@@ -19,8 +19,8 @@ interface YamlScalar {
   readonly kind: 'scalar';
   readonly text: string;
   /**
-   * True if the scalar has no quotes. Editors that use the JSON Schema do not treat an unquoted `true` or `10` as a
-   * string.
+   * True if the YAML scalar has no quotes. An unquoted `true` or `10` is not a string for editors that validate
+   * kp2pcm.yaml with the JSON Schema.
    */
   readonly plain: boolean;
   readonly at: Span;
@@ -101,7 +101,7 @@ export class Reading {
     return undefined;
   }
 
-  /** Calls `read` and returns its result, or undefined if `read` reported a message. */
+  /** Calls `read` and returns its result. Returns undefined if `read` reported a validation error. */
   readIfValid<T>(read: () => T): T | undefined {
     const before = this.said.length;
     const value = read();
@@ -319,8 +319,9 @@ export function listShape<T>(item: Shape<T>): Shape<readonly T[]> {
 }
 
 /**
- * Returns the shape of a mapping whose keys the user chooses. All values have the same shape, except for keys that
- * match `special.pattern`. `entryOf` combines a key and its value into one entry of the result.
+ * Returns the shape of a YAML mapping whose keys the user chooses, such as agent parameters. Each value must match
+ * `shape`, or `special.shape` if its key matches `special.pattern`. The result is a list, whose items `entryOf` builds
+ * from each key and value.
  */
 export function entriesShape<T, Entry>(
   name: Pattern,
@@ -368,7 +369,7 @@ export function namedObjectsShape<T>(
   return entriesShape(name, shape, (key, value) => ({ name: key, ...value }));
 }
 
-/** The definition of one fixed key of a mapping. */
+/** The definition of one predefined key of a YAML mapping, such as `cluster.name`. */
 interface Field<T, Sure extends boolean = boolean> {
   readonly shape: Shape<T>;
   /** True if the key always has a value after reading, either from the file or from the default. */
@@ -400,9 +401,9 @@ type ReadFields<F extends Fields> = {
 
 type ValueOf<F> = F extends Field<infer T> ? T : never;
 
-/** Rules about which keys of a mapping may appear together. */
+/** Rules about which keys of a YAML mapping may appear together. */
 interface KeyRules {
-  /** From each of these lists, exactly one key must be present. */
+  /** Lists of alternative keys. The YAML mapping must contain exactly one key of each list. */
   readonly oneOf?: readonly (readonly string[])[];
   /** Maps a key to the other keys that must not appear together with it. */
   readonly excludes?: Readonly<Record<string, readonly string[]>>;
@@ -508,7 +509,7 @@ export function chooseShapeByKind<T>(shapes: {
   };
 }
 
-/** Returns the alternatives for `chooseShapeByKind` that accept either a single item or a list of items. */
+/** Returns the alternatives for `chooseShapeByYamlType` that accept either a single item or a list of items. */
 export function acceptItemOrList<T>(item: Shape<T>) {
   return { scalar: withConversion(item, (single): readonly T[] => [single]), list: listShape(item) };
 }

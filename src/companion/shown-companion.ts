@@ -6,7 +6,7 @@ const maskedSecret = '********';
 const keyWithValue = /(?<=^|[\s{,-])(["']?)([A-Za-z_][\w.-]*)\1(\s*:(?:\s+|$))/g;
 
 /**
- * True if a key might hold a secret, even if it is misspelt. This matches more keys than `secretName`, because masking
+ * True if a YAML key might hold a secret, even if the key is misspelt. The test is deliberately broad, because masking
  * too much is harmless.
  */
 const mayBeSecret = (key: string) =>
@@ -15,8 +15,9 @@ const mayBeSecret = (key: string) =>
 const reference = /^\{?\s*(?:file|environment)\s*:/;
 
 /**
- * Returns the lines of kp2pcm.yaml with secrets masked, for source excerpts in messages. A secret is the text after a
- * secret key, and any more deeply indented lines below it. The masking is line-based, so it also works on invalid YAML.
+ * Returns the lines of kp2pcm.yaml with secrets masked, so that messages can quote them. After a key such as
+ * `password`, the rest of the line and all more deeply indented lines are masked. The text is not parsed, so this also
+ * works on invalid YAML.
  */
 export function shownCompanion(text: string): string[] {
   let secretIndent = Number.POSITIVE_INFINITY;

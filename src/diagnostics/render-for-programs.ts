@@ -29,7 +29,7 @@ export function renderGithub(
     const properties: [string, string | number][] = [];
     if (at) {
       properties.push(['file', pathOf(at.file)], ['line', at.line], ['endLine', at.endLine]);
-      // GitHub refuses columns for an annotation of several lines.
+      // GitHub rejects column numbers in an annotation that spans several lines.
       if (at.endLine === at.line) properties.push(['col', at.column], ['endColumn', at.endColumn]);
     }
     properties.push(['title', `${code}: ${summary}`]);
@@ -95,7 +95,7 @@ export function toJsonDiagnostic(diagnostic: Diagnostic): Diagnostic {
 
 export interface SarifOptions {
   readonly version: string;
-  /** The catalogue of all messages. Those that occur in the diagnostics become SARIF rules. */
+  /** The catalogue of all kp2pcm messages. Each message code that was actually reported becomes a SARIF rule. */
   readonly findings: readonly Finding[];
   /** Converts the name of a source file to its path in the repository. */
   readonly pathOf?: (file: string) => string;
@@ -159,7 +159,7 @@ function toSarifResult(
     level: severity,
     message: { text },
     locations: place ? [locationOf(place)] : [],
-    // JSON.stringify omits fields that are undefined.
+    // Without related locations, the field is set to undefined, so that JSON.stringify omits it.
     relatedLocations: related.length > 0 ? related : undefined,
     fixes: suggestion && [
       {

@@ -47,7 +47,10 @@ const frameColumns = 100;
 const linesAbove = 2;
 
 interface FrameLine {
-  /** The line number, or an empty string for the row with the underline. The caller pads it to a common width. */
+  /**
+   * The text in the left margin of a source excerpt: the line number, or an empty string in the row with the underline.
+   * It is not padded yet.
+   */
   readonly gutter: string;
   readonly text: string;
 }
@@ -75,8 +78,8 @@ export function renderCodeFrame(
 }
 
 /**
- * For a span of length zero, returns the column at which the word starting there ends. Plans record only where a
- * directive starts.
+ * Returns the column at which the word at a source position ends, or 0 if the position already has an end column.
+ * Positions from plan.json need this, because they record only where a directive starts.
  */
 function findEndOfWord(line: string, { column, endColumn }: Span): number {
   if (endColumn > column) return 0;
@@ -133,7 +136,7 @@ function truncateToColumns(text: string, columns: number): string {
   return text;
 }
 
-/** Adds colours for a terminal, or returns the text unchanged. */
+/** Functions that colour a text for the terminal. If colours are off, they return the text unchanged. */
 export interface Colours {
   severity(severity: Severity, text: string): string;
   bold(text: string): string;
@@ -192,8 +195,8 @@ export interface HumanOptions {
  */
 const shownInFull: Record<Severity, number> = { error: 10, warning: 3, note: 2 };
 /**
- * How many further messages with the same code get one line each. All errors are listed, because each one must be
- * fixed.
+ * How many repetitions of a message code are listed with one line each, after the first few were shown in full. Errors
+ * have no limit, because each one must be fixed.
  */
 const listed: Record<Severity, number> = { error: Number.POSITIVE_INFINITY, warning: 10, note: 5 };
 
@@ -266,7 +269,7 @@ function renderSuggestion(suggestion: { at: Span; text: string }, { sources, col
     return renderParagraph(text.trimEnd(), 'write: ');
   }
   const better = line.slice(0, at.column - 1) + text + line.slice(at.endColumn - 1);
-  // If the correction deletes the only text in the line, there is nothing to show.
+  // If the suggested correction leaves the source line empty, no corrected line is shown.
   if (better.trim() === '') return [];
   const end = { line: 1, endLine: 1, column: at.column, endColumn: at.column + text.length };
   const drawn = renderCodeFrame([better], { file: at.file, ...end })[0]?.text ?? better;

@@ -36,13 +36,14 @@ export function matchGroupNames(before: Plan, after: Plan): ReadonlyMap<string, 
     names.set(old, fresh);
     taken.add(fresh);
   }
-  // A removed group gets a suffix if another group now has its name, so that the two are not confused.
+  // A removed resource group gets the suffix "(before)" if another group has taken its name, so that the two are not
+  // confused.
   for (const { group } of before.instances)
     if (!names.has(group) && taken.has(group)) names.set(group, `${group} (before)`);
   return names;
 }
 
-/** A VIP together with its group and plan. */
+/** A VIP, together with the resource group and the migration plan that contain it. */
 interface Member {
   readonly plan: Plan;
   readonly instance: PlanInstance;
@@ -50,8 +51,8 @@ interface Member {
 }
 
 /**
- * Describes what happens to each VIP when migrate.sh applies the change to a healthy cluster, in the same words as
- * migrate.sh. Each VIP that changes gets a line, and one last line lists the others.
+ * Describes what happens to each VIP when migrate.sh applies the new plan to a healthy cluster, in the same words as
+ * migrate.sh. Each VIP that changes gets a line, and one last line lists the unchanged VIPs.
  */
 export function describeVipChanges(earlier: Plan, after: Plan): string[] {
   const before = applyLaterGroupNames(earlier, after);
@@ -118,9 +119,12 @@ function matchEarlierVips(fresh: readonly Member[], old: readonly Member[]): Map
   );
 }
 
-/** Returns the node that currently holds most of a group's VIPs. migrate.sh starts the group on that node. */
+/**
+ * Returns the node that holds most of a resource group's VIPs under the old plan. migrate.sh starts the group on that
+ * node.
+ */
 function findMajorityHolder({ group }: PlanInstance, formers: readonly Member[]): string | undefined {
-  // In a tie, prefer the node on which the group of the same name ran.
+  // If two nodes hold equally many VIPs, prefer the node that ran the resource group of the same name in the old plan.
   const sorted = [...formers].sort(
     (a, b) => Number(b.instance.group === group) - Number(a.instance.group === group),
   );
@@ -128,7 +132,7 @@ function findMajorityHolder({ group }: PlanInstance, formers: readonly Member[])
   return [...groupedBy(votes, (node) => node).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }
 
-/** Describes what happens to a VIP that is in both plans. Returns undefined if nothing changes. */
+/** Describes what happens to a VIP that is in both the old and the new plan. Returns undefined if nothing changes. */
 function describeVipChange(former: Member, now: Member, later: string | undefined): string | undefined {
   const name = formatVipName(now);
   const node = findPreferredNode(former.plan, former.instance);
@@ -160,12 +164,14 @@ function formatInterfaceAndPrefix({ address: { interfaces, prefixLength } }: Mem
 }
 
 /**
- * Explains why Pacemaker restarts a VIP: the parameters of its resource have changed, or those of an earlier member of
- * its group. Other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end of the group.
+ * Explains why Pacemaker restarts a VIP under the new plan: the VIP's resource, or a resource before it in the group,
+ * has changed parameters. Changes to other VIPs never cause a restart, because migrate.sh moves changed VIPs to the end
+ * of the group.
  */
 function explainRestart(former: Member, now: Member, node: string | undefined): string | undefined {
   const { resource } = now.address;
-  // A VIP that moves between its own resource and a shared one is handed over without a restart.
+  // If the new plan manages the VIP with another Pacemaker resource, that resource takes over the VIP without a
+  // restart.
   if (former.address.resource !== resource) return undefined;
   const members = listMemberPrimitives(now.plan, now.instance.group).map(({ id }) => id);
   const others = new Set(
@@ -176,7 +182,8 @@ function explainRestart(former: Member, now: Member, node: string | undefined): 
     .filter((id) => !others.has(id))
     .map((id) => {
       const [old, fresh] = [former, now].map(({ plan }) => getParametersOnNode(plan, id, node));
-      // A shared resource does not restart. It only adds and removes the VIPs that changed.
+      // A resource that manages a list of VIPs does not restart when the list changes. It only adds and removes the
+      // changed VIPs.
       if (!old || !fresh || [listAgent, migratingAgent].includes(fresh['agent'] ?? '')) return undefined;
       const changed = Object.keys({ ...old, ...fresh }).filter((name) => old[name] !== fresh[name]);
       return changed.length === 0 ? undefined : `${id} gets a new ${changed.join(', ')}`;

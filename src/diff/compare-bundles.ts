@@ -7,7 +7,7 @@ import { adoptLaterWording, describeRewordedSteps } from './rewording.ts';
 import { describeCodeChanges, isSameBuild, type WrittenFiles } from './script-changes.ts';
 import { describeNewInexactDirectives, summarizeChanges } from './summary.ts';
 
-/** One side of a comparison: its generated files and, if available, its plan. */
+/** The old or the new version in a `kp2pcm diff`: the generated files and, if available, the plan. */
 export interface Compared extends WrittenFiles {
   readonly plan?: Plan;
 }

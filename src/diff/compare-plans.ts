@@ -2,7 +2,7 @@ import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { quoteText, visibleLine } from '../shell/quote-text.ts';
 
-/** The parts of a plan that can change. */
+/** The categories in which two plans are compared, such as `node`, `resource` and `constraint`. */
 export type PlanArea = keyof ReturnType<typeof flattenPlan>;
 
 export interface FieldChange {
@@ -17,15 +17,15 @@ export interface FieldChange {
 export interface PlanChange {
   readonly kind: 'added' | 'removed' | 'changed';
   readonly area: PlanArea;
-  /** The name of the changed element for the reader, such as a resource ID or `VI_1 prefers lb1`. */
+  /** The display name of the changed resource, constraint or other plan element, such as `VI_1 prefers lb1`. */
   readonly name: string;
-  /** All fields of an added or removed element, or the differing fields of a changed one. */
+  /** The fields that differ, with their old and new values. For an added or removed plan element, all its fields. */
   readonly fields: readonly FieldChange[];
 }
 
-/** One element of a plan, flattened to a name and text fields. */
+/** A resource, constraint or other element of a plan, reduced to a name and string fields for comparison. */
 interface Item {
-  /** The key that identifies the same element in both plans. */
+  /** The key by which a resource, constraint or other element of the old plan is matched with the new plan. */
   readonly key: string;
   readonly name: string;
   readonly fields: Readonly<Record<string, string>>;
@@ -60,7 +60,10 @@ function compareFields(before: Item['fields'], after: Item['fields']): FieldChan
   });
 }
 
-/** Flattens all elements of a plan, grouped by area in output order. */
+/**
+ * Converts the nodes, resources, constraints and other elements of a plan to string fields, so that they can be
+ * compared. The categories are in the order in which `kp2pcm diff` prints them.
+ */
 function flattenPlan(plan: Plan) {
   const { name, tokenMs, failoverMs, quorumPolicy, fencing } = plan.cluster;
   const times = { 'totem token': `${tokenMs} ms`, 'expected failover': `${failoverMs} ms` };
@@ -105,8 +108,8 @@ function createItem(name: string, fields: Item['fields'], key = name): Item {
 }
 
 /**
- * Appends a number to repeated keys, so that two items with the same key, such as two rules on one attribute, do not
- * hide each other.
+ * Appends a number to each repeated comparison key. Otherwise one of two plan elements with the same key, such as two
+ * location rules on one node attribute, would be missed.
  */
 function makeKeysUnique(items: readonly Item[]): Item[] {
   const seen = new Map<string, number>();
@@ -131,8 +134,8 @@ function flattenResource(resource: Resource): Item['fields'] {
 }
 
 /**
- * Flattens a location constraint. Its key consists of the resource and the node, because the ID that pcs generates
- * changes with the score.
+ * Converts a location constraint to string fields for comparison. Constraints are matched by resource and node instead
+ * of by ID, because the ID that pcs generates changes with the score.
  */
 function flattenConstraint(constraint: Constraint): Item {
   const { kind, resource, node } = constraint;
@@ -159,8 +162,8 @@ function dropEmptyValues(record: Readonly<Record<string, string>>): Record<strin
 }
 
 /**
- * The maximum number of differing commands to search for. Beyond it, the comparison is slow, and all commands are
- * listed as replaced.
+ * The maximum number of differing commands between two plans. With more, an exact diff would be slow, so all old
+ * commands are listed as removed and all new ones as added.
  */
 const comparedCommands = 2000;
 
@@ -226,7 +229,8 @@ function diffFile(
   if (kind === 'changed' && old === fresh)
     return mode === '' ? undefined : { name, kind, patch: mode, addedLines: 0, removedLines: 0 };
   const header = `${mode}--- ${before ? `a/${name}` : '/dev/null'}\n+++ ${after ? `b/${name}` : '/dev/null'}\n`;
-  // The patch is computed on demand. It can take a second after an upgrade, and most outputs only name the file.
+  // The diff of a file is computed on first use. That can take a second after an upgrade of kp2pcm, and most output
+  // formats need only the file name.
   let known: LineChanges | undefined;
   const compare = (): LineChanges => {
     known ??= compareLines(header, old, fresh);

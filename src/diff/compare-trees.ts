@@ -5,33 +5,39 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { type Compared, compareBundles, identifyCluster } from './compare-bundles.ts';
 import type { Comparison } from './render.ts';
 
-/** An output directory in an old and a new tree. A side is absent if that tree does not have the directory. */
+/**
+ * The same kp2pcm output directory in an old and a new directory tree. `before` or `after` is absent if that tree does
+ * not have the directory.
+ */
 export interface DirectoryPair {
   /** The path of the output directory, relative to the top of both trees. */
   readonly directory: string;
   readonly before?: Compared | undefined;
-  /** The files as they are stored in the new tree. */
+  /** The generated files of the output directory, as they are stored in the new directory tree. */
   readonly after?: Compared | undefined;
   /** The files that kp2pcm would write now, if they differ from the stored ones, and why they differ. */
   readonly regenerated?: { readonly files: Compared; readonly reasons: readonly string[] };
-  /** The reason why the directory in the new tree cannot be regenerated. */
+  /** The reason why kp2pcm cannot regenerate the output directory in the new directory tree. */
   readonly problem?: string;
 }
 
 export interface ClusterComparison extends Comparison {
   readonly directory: string;
   readonly kind: 'added' | 'removed' | 'changed';
-  /** The state of the directory in the new tree. Absent if the directory was removed. */
+  /** Whether the output directory in the new directory tree matches its input files. Absent if it was removed. */
   readonly state?: 'up-to-date' | 'out-of-date' | 'cannot-regenerate';
 }
 
 export interface TreeComparison {
-  /** The clusters that have a difference, or whose directory is not up to date. */
+  /** The clusters that differ between the two directory trees, or whose output directory is not up to date. */
   readonly clusters: readonly ClusterComparison[];
   readonly unchanged: readonly string[];
 }
 
-/** Compares one directory of two trees. Returns undefined if the directory is unchanged and up to date. */
+/**
+ * Compares the old and the new version of one output directory. Returns undefined if the directory is unchanged and up
+ * to date.
+ */
 export function compareDirectory(pair: DirectoryPair): ClusterComparison | undefined {
   const { directory, before, after: stored, regenerated, problem } = pair;
   if (!stored) {

@@ -1,8 +1,9 @@
 import type { Plan } from '../plan/plan.ts';
 
 /**
- * True if two plans were made from different configurations, even if different releases made them. Only facts that a
- * plan copies unchanged from keepalived.conf are compared, so some changed values go unnoticed.
+ * True if two plans were made from different Keepalived configurations. The result must not depend on the kp2pcm
+ * release, so only directive paths, instance names, priorities and states are compared. Changes to other values go
+ * unnoticed.
  */
 export function hasOtherConfiguration(before: Plan, after: Plan): boolean {
   return listCopiedFacts(before) !== listCopiedFacts(after);

@@ -1,7 +1,7 @@
 import type { Plan } from '../plan/plan.ts';
 import { visibleLine } from '../shell/quote-text.ts';
 
-/** Returns a sentence for each problem in the Keepalived configuration that the change introduces or fixes. */
+/** Returns a sentence for each problem in the Keepalived configuration that only the old or only the new plan has. */
 export function describeFaultChanges(before: Plan, after: Plan): string[] {
   const listProblemsOnlyIn = (plan: Plan, other: Plan) => {
     const known = new Set(other.faults?.map(({ summary }) => summary));

@@ -7,10 +7,13 @@ import { describeCluster, type RenderOptions, renderMarkdownBody, renderText } f
 /** An invisible marker at the start of the pull request comment. A CI job uses it to find its earlier comment. */
 const commentMarker = '<!-- kp2pcm -->';
 const tableCharacters = 20_000;
-/** The minimum size of a cluster's section. A smaller one would show little more than its heading. */
+/**
+ * The minimum number of characters for one cluster in the pull request comment. A shorter section would show little
+ * more than its heading.
+ */
 const leastSectionCharacters = 1000;
 
-/** Renders the comparison of two trees for a terminal or a log. */
+/** Renders the comparison of two trees of output directories for a terminal or a log. */
 export function renderTreesAsText(trees: TreeComparison, options: RenderOptions, colours: Colours): string {
   const sections = trees.clusters.map(
     (cluster) => `${colours.bold(visibleLine(titleOf(cluster)))}\n${renderText(cluster, options, colours)}`,
@@ -18,7 +21,10 @@ export function renderTreesAsText(trees: TreeComparison, options: RenderOptions,
   return [`${summarizeTrees(trees)}\n`, ...sections].join('\n');
 }
 
-/** Renders the comparison of two trees as one comment: a summary, a table, and a section for each changed cluster. */
+/**
+ * Renders the comparison of two trees of output directories as one pull request comment: a summary, a table, and a
+ * section for each changed cluster.
+ */
 export function renderTreesAsMarkdown(trees: TreeComparison, options: RenderOptions): string {
   const head = `${commentMarker}\n### What changes in the Pacemaker migration\n\n${summarizeTrees(trees)}\n`;
   const parts = [head, ...(trees.clusters.length > 1 ? [renderTable(trees.clusters)] : [])];
@@ -26,7 +32,8 @@ export function renderTreesAsMarkdown(trees: TreeComparison, options: RenderOpti
   const shown = trees.clusters.slice(0, Math.floor(room / leastSectionCharacters));
   for (const [index, cluster] of shown.entries()) {
     const heading = `#### ${quoteForComment(visibleLine(titleOf(cluster)).slice(0, 300))}\n\n`;
-    // A section may also use the space that earlier sections did not need.
+    // The remaining characters of the comment are divided among the remaining clusters, so a cluster can use the space
+    // that earlier ones did not need.
     const share = room / (shown.length - index) - heading.length;
     const section = heading + renderMarkdownBody(cluster, options, share);
     parts.push(section);

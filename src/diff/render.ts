@@ -10,20 +10,20 @@ export interface ComparedCluster {
 
 /** The result of comparing two versions of a cluster. */
 export interface Comparison {
-  /** The cluster after the change. Absent if neither side has a plan. */
+  /** The name and the nodes of the cluster. Absent if neither the old nor the new version has a plan. */
   readonly cluster?: ComparedCluster;
   /** Sentences that the reader must know first, such as that the directory was not regenerated. */
   readonly notices?: readonly string[];
   /** Sentences that describe what changes for the cluster. */
   readonly summary: readonly string[];
-  /** The commands that only one side has, prefixed with `- ` or `+ `. */
+  /** The commands that only the old plan has (prefix `- `) or that only the new plan has (prefix `+ `). */
   readonly commands: readonly string[];
-  /** The changes of the plan. Absent if one side has no usable plan.json. */
+  /** The differences between the two plans. Absent if the old or the new version has no usable plan.json. */
   readonly changes?: readonly PlanChange[];
   /** Sentences that describe what happens to each VIP when the change is applied to a running cluster. */
   readonly moves?: readonly string[];
   readonly artefacts: readonly ArtefactDiff[];
-  /** The paths of generated files that are missing or were edited. The plan does not describe their behaviour. */
+  /** The paths of generated files that are missing or were edited by hand, and so may not do what plan.json says. */
   readonly edited?: readonly string[];
   /** Sentences about new directives that are not translated exactly. */
   readonly losses?: readonly string[];
@@ -64,7 +64,7 @@ function listSummarySentences(
   ];
 }
 
-/** Returns the lines about the VIPs, or none if the plan has not changed. */
+/** Returns the sentences about what happens to each VIP. The list is empty if the two plans do not differ. */
 function listVipLines({ changes = [], moves = [] }: Comparison): readonly string[] {
   return changes.length > 0 ? moves : [];
 }
@@ -107,10 +107,16 @@ export function renderJson(comparison: Comparison): string {
 }
 
 const sentenceCharacters = 1000;
-/** The space reserved for the "and N more" lines and for the markup around the commands. */
+/**
+ * The number of characters in a pull request comment that are reserved for the "and N more" lines and for the markup
+ * around the commands.
+ */
 const reservedCharacters = 200;
 
-/** Returns the name of a cluster with its nodes, because many clusters of earlier releases are all called keepalived. */
+/**
+ * Formats a cluster as `name (node1, node2)`. The name alone is ambiguous, because earlier kp2pcm releases called every
+ * cluster "keepalived" by default.
+ */
 export function describeCluster({ name, nodes }: ComparedCluster): string {
   return `${name} (${nodes.join(', ')})`;
 }
@@ -124,8 +130,8 @@ export function renderMarkdown(comparison: Comparison, options: RenderOptions = 
 }
 
 /**
- * Renders the summary, followed by collapsed lists of the commands and files, within a limit on the number of
- * characters.
+ * Renders a comparison as Markdown of limited length: the summary, followed by collapsed lists of the changed commands
+ * and files.
  */
 export function renderMarkdownBody(
   comparison: Comparison,

@@ -31,7 +31,10 @@ export function adoptLaterWording(before: Plan, after: Plan): Plan {
   };
 }
 
-/** Names the manual steps whose text was replaced. A new text may also ask for something new, so it is worth reading. */
+/**
+ * Returns a sentence that names the manual steps that the newer kp2pcm words differently. The user should read them
+ * again, because a new text may also ask for something new.
+ */
 export function describeRewordedSteps(before: Plan, reworded: Plan): string[] {
   const titles = reworded.manualSteps.flatMap(({ title, instruction }, index) => {
     const original = before.manualSteps[index];
@@ -42,7 +45,10 @@ export function describeRewordedSteps(before: Plan, reworded: Plan): string[] {
   return [visibleLine(`The text of the ${steps} ${joinWithAnd(titles)} has changed. See MIGRATION.md.`)];
 }
 
-/** Returns a function that identifies source positions by their directives, so that moved lines still match. */
+/**
+ * Returns a function that converts source positions to a key made of file names and directive paths. The key has no
+ * line numbers, so it stays the same when lines move.
+ */
 function createDirectiveIdentifier({ fates }: Plan): (places: readonly Place[]) => string {
   const paths = new Map(fates.map((outcome) => [lineOf(outcome), `${outcome.file} ${outcome.path}`]));
   return (places) =>
@@ -55,8 +61,9 @@ interface KeyedItem<T> {
 }
 
 /**
- * Replaces each earlier item with the later item of the same key. Items that share a key are paired in order. If their
- * number has changed, they stay as they are, because the pairs are then not known.
+ * Replaces each manual step or problem of the old plan with the one of the new plan that has the same key. Items that
+ * share a key are paired in order. If the two plans have different numbers of items for a key, those items are not
+ * replaced.
  */
 function replaceMatchingItems<T>(earlier: readonly KeyedItem<T>[], later: readonly KeyedItem<T>[]): T[] {
   const earlierByKey = groupedBy(earlier, ({ key }) => key);

@@ -6,7 +6,7 @@ import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 /** Generated files, and the build of kp2pcm that wrote them. */
 export interface WrittenFiles {
   readonly artefacts: readonly ComparedArtefact[];
-  /** The build that wrote the files. Absent if it is not known. */
+  /** The kp2pcm build that wrote the generated files. Absent if it is not known. */
   readonly build?: BuildIdentity;
   /** The paths of files in an output directory that are missing or were edited. */
   readonly edited?: readonly string[];
@@ -27,8 +27,8 @@ export function describeCodeChanges(
   changes: readonly PlanChange[],
 ): string[] {
   const scripts = pairChangedScripts(before, after);
-  // If the plan has changed, compare only the fixed part of each script. The summary of the plan already covers the
-  // rest.
+  // If the plan has changed, compare only the part of each script that does not depend on the plan. The plan's changes
+  // are reported separately.
   const compared = changes.length > 0 ? extractFixedPart : (text: string) => text;
   const changed = scripts
     .filter((script) => removeComments(compared(script.before)) !== removeComments(compared(script.after)))
@@ -46,7 +46,7 @@ export function describeCodeChanges(
   ];
 }
 
-/** True if both sides record the same version and the same checksum of the script code. */
+/** True if two kp2pcm builds have the same version number and the same checksum of their script code. */
 export function isSameBuild(one: BuildIdentity | undefined, other: BuildIdentity | undefined): boolean {
   return one?.version === other?.version && one?.scriptCode === other?.scriptCode;
 }

@@ -18,7 +18,8 @@ interface Failover {
   /** The failure in words, such as `lb1 fails` or `check-haproxy fails on lb1`. */
   readonly cause: string;
   /**
-   * The node that runs the group before the failure. `to` is the node afterwards, or undefined if no node can run it.
+   * `from` is the node that runs the resource group before the failure. `to` is the node afterwards, or undefined if no
+   * node can run the group.
    */
   readonly from: string;
   readonly to: string | undefined;
@@ -42,7 +43,8 @@ function simulateFailovers(plan: Plan): Failover[] {
     );
     const watching = [...watched].flatMap((name) => setting.get(name) ?? []);
     const group = byId.get(id);
-    // Model each group with only its own resources, so that the total time grows linearly with the plan.
+    // Each resource group is simulated with only its own checks and constraints, so that the run time grows linearly
+    // with the size of the plan.
     const part = { ...plan, resources: [...(group ? [group] : []), ...watching], constraints: own };
     return simulateGroupFailovers({ ...part, instances: [], colocations: [] }, id, watching);
   });
@@ -72,7 +74,10 @@ function simulateGroupFailovers(plan: Plan, group: string, checks: readonly Prim
   ];
 }
 
-/** Returns the tracked object that represents a check resource in the placement model. */
+/**
+ * Returns the Keepalived script, process, interface or BFD session that a Pacemaker resource checks, so that the
+ * simulation can make it fail.
+ */
 function toTrackedObject({ agent, attributes, origin }: Primitive): TrackedObject | undefined {
   const kind = attributes['interface'] === undefined ? entryIn(kinds, agent) : 'interface';
   if (!kind) return undefined;
@@ -82,7 +87,10 @@ function toTrackedObject({ agent, attributes, origin }: Primitive): TrackedObjec
   return { kind, name, weight: 0, reverse: false, from };
 }
 
-/** Describes the failures after which a group ends up on a different node than before the change. */
+/**
+ * Describes each node failure or check failure after which a resource group ends up on a different node under the new
+ * plan than under the old one.
+ */
 function describeChangedFailovers(before: Plan, after: Plan): string[] {
   const keyOf = ({ group, cause }: Failover) => `${group} ${cause}`;
   const formerOnes = new Map(simulateFailovers(before).map((failover) => [keyOf(failover), failover]));
@@ -103,8 +111,8 @@ function describeFailoverResult({ from, to }: Failover, isPast = false): string 
 const mostSentences = 10;
 
 /**
- * Summarises the changes to the cluster in at most ten sentences. Things that stay the same come last, and VIPs are
- * described separately.
+ * Summarises the differences between two plans in at most ten sentences. Sentences about what stays the same come last.
+ * The effect on each VIP is not included.
  */
 export function summarizeChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   if (changes.length === 0) return [];
@@ -179,7 +187,10 @@ function describeChangedNodes(before: Plan, after: Plan): string[] {
   ];
 }
 
-/** Describes the nodes that are only assumed, because no file was given for them. */
+/**
+ * Returns a sentence that names the peers whose names and priorities kp2pcm had to assume, because their
+ * keepalived.conf was not given.
+ */
 function describeAssumedNodes({ nodes }: Plan): string[] {
   const assumed = nodes.filter(({ file }) => file === undefined).map(({ name }) => name);
   const why =
@@ -262,8 +273,8 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
 }
 
 /**
- * Explains a changed score in the `-unreported` constraints. That score is derived from the others, and would puzzle a
- * reader of the changed commands.
+ * Returns an explanation if the score of a constraint for checks without a result (ID suffix `-unreported`) has
+ * changed. That score is derived from the other scores, so its change would puzzle a reader of the diff.
  */
 function explainUnreportedScores(before: Plan, after: Plan): string[] {
   const getUnreportedScores = ({ constraints }: Plan) =>
@@ -291,10 +302,12 @@ function describeChangedSettings(before: Plan, after: Plan): string[] {
 
 const areas: readonly PlanChange['area'][] = ['resource', 'file', 'alert', 'fencing level', 'manual step'];
 
-/** The parameters of a VIP resource whose changes the line about that VIP already describes. */
+/**
+ * Changes to these parameters of a VIP resource are left out of the summary, because "Effect on the VIPs" shows them.
+ */
 const ownPlace = ['ip', 'addresses', 'cidr_netmask', 'nic'];
 
-/** Lists changed resources, files and manual steps that no other sentence covers. */
+/** Lists the changed resources, files, alerts, fencing levels and manual steps that the rest of the summary omits. */
 function describeOtherChanges(before: Plan, after: Plan, changes: readonly PlanChange[]): string[] {
   const described = new Set(
     [before, after].flatMap((plan) => [

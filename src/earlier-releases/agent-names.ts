@@ -4,7 +4,7 @@ const renamedAgents: ReadonlyMap<string, string> = new Map([
   ['ocf:kp2pcm:route', 'ocf:kp2pcm:ip-route'],
 ]);
 
-/** Returns the current name of a resource agent that a stored plan may still name by its old name. */
+/** Returns the current name of a resource agent. A plan.json from an earlier build may still have the old name. */
 export function toCurrentAgentName(agent: string): string {
   return renamedAgents.get(agent) ?? agent;
 }

@@ -14,7 +14,10 @@ export function isOutputDirectoryWithoutChecksums(
   return hasFile('migrate.sh') && hasOwnPlan();
 }
 
-/** True if a generated file without a checksum must be treated as edited. Only plan.json is never edited by hand. */
+/**
+ * True if a generated file that has no recorded checksum must be assumed to be edited. That applies to every file but
+ * plan.json, which nobody edits by hand.
+ */
 export function mayBeEditedWithoutChecksum(name: string): boolean {
   return name !== 'plan.json';
 }

@@ -44,8 +44,8 @@ export function renderAnsibleVariables(plan: Plan): string {
 }
 
 /**
- * Explains why a property is left out. The role runs `pcs property set` without --force, so it would fail on this
- * property.
+ * Explains why a cluster property is left out of ha_cluster.yml. The Ansible role runs `pcs property set` without
+ * --force, and pcs would reject the value.
  */
 function explainRefusedProperty({ name, value, origin }: Property): string {
   return `LEFT OUT: the property ${name}, because pcs rejects its value when the role sets it. Purpose of the property: ${origin.why}. After each run of the role, run this command on one node: pcs property set --force ${name}=${value}`;
@@ -61,7 +61,7 @@ function buildRoleVariables(plan: Plan): Fields {
   const timers = toNameValuePairs(computeLinkTimers(cluster.tokenMs, linkCount));
   return {
     cluster_name: cluster.name,
-    // By default, the role does not install the fence agents for cloud providers.
+    // By default, the Ansible role does not install the fence agents for cloud providers.
     ...(primitives.some(({ agent }) => cloudAgent.test(agent)) && { install_cloud_agents: 'true' }),
     node_options: buildNodeOptions(plan),
     transport: { type: 'knet', links: Array.from({ length: linkCount }, () => timers) },
@@ -75,7 +75,7 @@ function buildRoleVariables(plan: Plan): Fields {
         meta_attrs: toAttributeSets(meta),
       }),
     ),
-    // No clone ID is given, because the default ID of pcs is the one that the plan uses.
+    // No clone ID is given, because the plan already uses the default ID of pcs, which is RESOURCE-clone.
     resource_clones: clones.map(({ of, meta, origin }) =>
       addOriginComment(origin, { resource_id: of, meta_attrs: toAttributeSets(meta) }),
     ),
@@ -107,7 +107,7 @@ function buildRoleVariables(plan: Plan): Fields {
     alerts: alerts.map(({ id, path, options, recipients, origin }) =>
       addOriginComment(origin, {
         id,
-        // The role fails if an alert has no description, although its documentation calls the field optional.
+        // The Ansible role fails if an alert has no description, although its documentation calls the field optional.
         description: id,
         path,
         instance_attrs: toAttributeSets(options),
@@ -126,8 +126,8 @@ function addOriginComment(origin: Origin, fields: Fields): Fields {
 }
 
 /**
- * Returns the node addresses for the role. If any node has no known address, the list is empty and the role uses the
- * node names.
+ * Returns ha_cluster_node_options, with the Corosync addresses of each node. If any node has no known address, the list
+ * is empty and the Ansible role uses the node names.
  */
 function buildNodeOptions({ nodes }: Plan): Fields[] {
   const links = countCorosyncLinks(nodes);
@@ -141,13 +141,13 @@ function buildNodeOptions({ nodes }: Plan): Fields[] {
 }
 
 /**
- * Converts a primitive into role variables. The role takes missing operations from the agent's metadata, just as pcs
- * does.
+ * Converts a primitive resource into an item of ha_cluster_resource_primitives. The Ansible role takes missing
+ * operations from the agent's metadata, just as pcs does.
  */
 function convertPrimitive(resource: Primitive): Fields {
   const { id, agent, attributes: own, attributesOnNodes: [first] = [], operations, meta, origin } = resource;
-  // The role has only one set of parameters per resource. A parameter that differs between nodes is omitted, because
-  // any single value would be wrong on some node.
+  // The Ansible role has only one set of parameters per resource. A parameter that differs between nodes is omitted,
+  // because any single value would be wrong on some node.
   const shared = Object.fromEntries(
     Object.entries(own).filter(([name]) => first?.attributes[name] === undefined),
   );
@@ -175,8 +175,8 @@ function convertLocationConstraint(constraint: Constraint): Fields {
 }
 
 /**
- * Wraps name-value pairs in the structure that the role expects: a list of attribute sets, of which it reads only the
- * first.
+ * Wraps name-value pairs in a list with one attribute set. The Ansible role expects a list, but reads only its first
+ * set.
  */
 function toAttributeSets(values: Values): Fields[] {
   return Object.keys(values).length > 0 ? [{ attrs: toNameValuePairs(values) }] : [];

@@ -1,10 +1,10 @@
 import checksum from '../../build/script-code.checksum';
 import { version } from '../version.ts';
 
-/** Identifies the kp2pcm that wrote an output. Two builds of one version differ in the checksum. */
+/** Identifies the kp2pcm build that generated a set of files. A checksum tells builds of the same version apart. */
 export interface BuildIdentity {
   readonly version: string;
-  /** The checksum of all script parts, templates and agents. Releases up to 0.2.0 recorded none. */
+  /** The checksum of all shell code, templates and agents that kp2pcm ships. Releases up to 0.2.0 recorded none. */
   readonly scriptCode?: string;
 }
 

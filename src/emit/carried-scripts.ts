@@ -1,7 +1,10 @@
 import { type PartName, scriptParts } from '../../templates/scripts/index.ts';
 import type { ScriptName } from './script-parts.ts';
 
-/** A rendered script: its plan-specific first page, the names of its parts, and the fixed text below the first page. */
+/**
+ * A generated shell script. `page` is its beginning, which depends on the plan. `fixed` is the rest, which is assembled
+ * from the files of templates/scripts that `parts` names.
+ */
 export interface Script {
   readonly name: ScriptName;
   readonly page: string;
@@ -13,7 +16,10 @@ const lineWidth = 119;
 
 export const lastLines = 'collect_node_functions\nmain "$@"\n';
 
-/** Puts a heading above a text. templates/scripts/write-scripts.sh finds the parts by these headings. */
+/**
+ * Puts a `# === title ===` heading above a section of a generated script. templates/scripts/write-scripts.sh finds the
+ * sections by these headings.
+ */
 export function formatSection(title: string, text: string): string {
   return `${`# === ${title} `.padEnd(lineWidth, '=')}\n${text}`;
 }
@@ -31,8 +37,8 @@ export function embedScript({ name, page, parts }: Script, shared: readonly Part
   const sharedFrom = page.indexOf('\n# Written by kp2pcm ') + 1;
   const sharedTo = page.lastIndexOf('\n# Below this line') + 1;
   const lineNumber = page.split('\nCLUSTER_NAME=').length;
-  // A piece is either literal text or a list of shared part names. Adjacent pieces of the same kind are merged into one
-  // command.
+  // Each piece of the embedded script is either literal text, or a list of sections to copy from migrate.sh. Adjacent
+  // pieces of the same kind are merged, so that one command prints them.
   const pieces: (string | PartName[])[] = [page.slice(sharedTo)];
   const appendPiece = (piece: string | PartName[]) => {
     const last = pieces.at(-1);

@@ -39,7 +39,7 @@ function comparisonsOf(
   return [{ attribute, operation: rule.operation, value: rule.value }];
 }
 
-/** Returns the condition of a location rule as pcs arguments, without the restriction to a single node. */
+/** Returns the condition of a location rule as pcs arguments, without the `#uname eq NODE` test of a per-node rule. */
 export function buildRuleCondition(rule: AttributeRule): string[] {
   const compared = comparisonsOf(rule);
   const words = compared.flatMap(({ attribute, operation, value }) =>
@@ -48,17 +48,16 @@ export function buildRuleCondition(rule: AttributeRule): string[] {
   return rule.node !== undefined && compared.length > 1 ? ['(', ...words.slice(1), ')'] : words.slice(1);
 }
 
-/** Returns the whole condition of a location rule as one string, including the restriction to a single node. */
+/** Returns the condition of a location rule as one string, including the `#uname eq NODE` test of a per-node rule. */
 export function formatRuleCondition(rule: AttributeRule): string {
   const there = rule.node === undefined ? [] : ['and', '#uname', 'eq', rule.node];
   return [...buildRuleCondition(rule), ...there].join(' ');
 }
 
 /**
- * The start and monitor timeouts that these agents advertise in their metadata, in resource-agents 4.7 (Debian 11) to
- * 4.16 (Debian 13). `pcs resource create` copies them into the CIB. The other output formats must state them, or
- * Pacemaker would use its default of 20 s. The tests that replay the fixtures with pcs fail if an agent is missing
- * here.
+ * The default start and monitor timeout of each agent, from its metadata in resource-agents 4.7 (Debian 11) to 4.16
+ * (Debian 13). `pcs resource create` copies these timeouts into the CIB. cib.xml and configure.crm must state them, or
+ * Pacemaker would use 20 s. If an agent is missing here, the tests that run the fixtures through pcs fail.
  */
 const advertisedTimeouts: Readonly<Record<string, string>> = {
   'ocf:heartbeat:IPaddr2': '20s',
@@ -95,13 +94,14 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
 const schema = 'pacemaker-3.0';
 
 /**
- * The CRM feature set of Pacemaker 2.0.0. Without a feature set, `pcs -f cib.xml resource …` fails, and Pacemaker
- * rejects changes to a CIB whose feature set is newer than its own. With pcs 0.11.5 and Pacemaker 2.1.5, 3.0.14 and
- * 3.1.0 work, while 3.0.0 and 3.16.2 fail.
+ * The crm_feature_set of cib.xml, which is that of Pacemaker 2.0.0. `pcs -f cib.xml resource …` fails without one. It
+ * must be old, because Pacemaker rejects changes to a CIB with a newer feature set than its own. With pcs 0.11.5 and
+ * Pacemaker 2.1.5, the values 3.0.14 and 3.1.0 work, while 3.0.0 and 3.16.2 fail.
  */
 const featureSet = '3.1.0';
 
-// These instructions use short options, because an XML comment must not contain two hyphens in a row.
+// The instructions for the header comment of cib.xml. Their commands use short options, because an XML comment must not
+// contain two hyphens in a row.
 const how = [
   'To check this file, run: crm_verify -x cib.xml. The status section is only there for that check, and is not loaded.',
   'To load it, run: pcs cluster cib-push cib.xml scope=configuration, or cibadmin -R -o configuration -x cib.xml. Both commands replace the whole cluster configuration. To load it while Keepalived still holds the VIPs, add maintenance-mode=true to crm_config first.',
@@ -196,8 +196,8 @@ export function renderPrimitiveXml(primitive: Primitive): string[] {
 }
 
 /**
- * Returns the XML for parameters that apply on one node only, split into the text before and after the node name. These
- * parameters take precedence over the ones for all nodes.
+ * Returns the instance_attributes element with the parameters of a resource on one node. They override the parameters
+ * for all nodes. The result is two strings, between which the caller inserts the node name.
  */
 export function renderPerNodeParametersXml(resource: string, index: number, values: Values): string[] {
   const id = `${resource}-on-node-${index + 1}`;
@@ -242,7 +242,8 @@ export function renderLocationXml(constraint: Constraint): string[] {
 }
 
 /**
- * Returns the XML lines of a location rule. Several alternatives that are restricted to one node become a nested rule.
+ * Returns the XML lines of a location rule. A condition of the form "(A or B) and #uname eq NODE" becomes a nested
+ * rule.
  */
 function renderRuleXml(constraint: AttributeRule): string[] {
   const { id, node } = constraint;
@@ -289,7 +290,7 @@ export function renderAlertXml({ id, path, options, recipients }: Alert): string
 
 type Values = Readonly<Record<string, string>>;
 
-/** Returns an XML comment that gives the reason for an element and its source lines. */
+/** Returns an XML comment that says why a CIB element exists and which lines of keepalived.conf it comes from. */
 function renderOriginComment(origin: Origin): string {
   return toXmlComment(formatReasonWithSource(origin));
 }

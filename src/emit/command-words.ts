@@ -37,8 +37,8 @@ export function argvOf(words: readonly CommandWord[]): string[] {
 }
 
 /**
- * Builds a command argument from a node name and literal text around it. An assumed name becomes a reference to its
- * shell variable.
+ * Builds a command argument from a node name and literal text around it. If kp2pcm had to guess the node name, the
+ * argument refers to a shell variable instead, which the user can edit.
  */
 export type NodeWord = (name: string, suffix?: string, prefix?: string) => CommandWord;
 
@@ -61,7 +61,7 @@ export function quoteWord(word: CommandWord): string {
   if (typeof word === 'string') return quoteText(word);
   const { variable, suffix } = word;
   if (!/^[A-Z][A-Z0-9_]*$/.test(variable)) throw new RangeError(`not a variable of the scripts: ${variable}`);
-  // The `in` test is needed because the template tests fail on any access to a missing field.
+  // `prefix` is optional, and is tested with `in` because the template tests throw on any read of a missing field.
   const prefix = 'prefix' in word ? word.prefix : '';
   return `${prefix && quoteText(prefix)}"$${variable}"${suffix && quoteText(suffix)}`;
 }
@@ -73,7 +73,9 @@ export function hasLiteralShellCharacters(words: readonly CommandWord[]): boolea
   return words.some((word) => /[$`\\']/.test(literalTextOf(word)));
 }
 
-/** Formats a reason and its source lines as one line for a comment. */
+/**
+ * Formats the reason for a command or resource, and the configuration lines it comes from, as a one-line comment text.
+ */
 export function formatReasonWithSource({ why, from }: Pick<ScriptCommand, 'why' | 'from'>): string {
   return visibleLine(from.length > 0 ? `${why} (${formatSourceLines(from)})` : why);
 }

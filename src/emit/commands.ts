@@ -26,8 +26,8 @@ import { needsForce } from './forced-property.ts';
 import { buildFollowConstraints } from './target-head.ts';
 
 /**
- * Computes the plan ID from only the things that a rollback depends on. Changing a priority, a comment or a timer keeps
- * the ID.
+ * Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. Changing
+ * a priority, a comment or a timer keeps the ID.
  */
 function computePlanId({ nodes, resources, instances, balancers }: PlanBody): string {
   const kindOf = (resource: Resource) => (resource.kind === 'primitive' ? resource.agent : resource.kind);
@@ -62,9 +62,9 @@ function toHexadecimal(value: number): string {
 }
 
 /**
- * Returns the plan's commands for a pcs dialect, in the order in which they must run. The commands for one group or
- * agent form a block with a heading. The scripts run the commands of the `configure` step on a file, by inserting `-f
- * FILE` after `pcs`.
+ * Returns the commands that create and configure the cluster, in the order in which they must run. The commands for one
+ * resource group or clone form a block with a heading. The generated scripts apply the configuration commands to a CIB
+ * file, by inserting `-f FILE` after `pcs`.
  */
 export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): ScriptCommand[] {
   const word = createNodeArgumentBuilder(plan.nodes);
@@ -124,16 +124,17 @@ export function layOutCommands(plan: PlanBody, pcs: PcsDialect = 'portable'): Sc
 }
 
 /**
- * Makes a block of related commands by giving the first one a heading. The default heading is the reason of that
- * command.
+ * Attaches a heading comment to the first command of a block. By default, the heading is the explanation (`why`) of
+ * that command.
  */
 function addHeading([first, ...rest]: readonly ScriptCommand[], heading = first?.why): ScriptCommand[] {
   return first ? [{ ...first, ...(heading !== undefined && { heading }) }, ...rest] : [];
 }
 
 /**
- * Groups the location constraints by the top-level resource after which they are created. A rule comes after both its
- * own resource and the resource that sets its attribute.
+ * Decides where each location constraint goes in the command list, and returns the constraints by the ID of the
+ * resource that they follow. A rule must come after both the resource that it places and the resource that sets its
+ * node attribute.
  */
 function groupConstraintsByResource(plan: PlanBody): ReadonlyMap<string, Constraint[]> {
   const { outermost, setting, clones } = contentsOf(plan);
@@ -194,7 +195,7 @@ export function completePlan(body: PlanBody, pcs?: PcsDialect): Plan {
     why,
     from,
   }));
-  // The format is the first key of plan.json, because readers need it to interpret the rest.
+  // `format` is the first key of plan.json, because a program needs the format version to interpret the other keys.
   return { format: planFormat, planId: computePlanId(body), ...body, commands };
 }
 
@@ -218,8 +219,9 @@ function formatOptionalClause(keyword: string, values: Values): string[] {
 }
 
 /**
- * Returns the number of Corosync links, which is the smallest number of addresses that any node has. If it is 0, all
- * nodes use their names. Otherwise pcs might mix a resolved name with an address of another IP family in one link.
+ * Returns the number of Corosync links, which is the smallest number of addresses that any node has. With 0, Corosync
+ * finds all nodes by name. Names and addresses are never mixed, because a name might resolve to another IP family than
+ * the addresses in the same link.
  */
 export function countCorosyncLinks(nodes: readonly PlanNode[]): number {
   return Math.min(...nodes.map(({ addresses }) => addresses.length));
@@ -289,7 +291,7 @@ function buildCreateCommand(
 function buildPerNodeParameterCommands(primitive: Primitive, word: NodeWord): ScriptCommand[] {
   const { id, attributesOnNodes: own = [], origin } = primitive;
   return own.map(({ node, attributes }, index) => {
-    // The XML is split around the node name, because the script may hold that name in a variable.
+    // The XML is split around the node name, because the generated script may hold that name in a shell variable.
     const [before = '', after = ''] = renderPerNodeParametersXml(id, index, attributes);
     const xml = word(node, `${after}</primitive>`, `<primitive id=${quoteXml(id)}>${before}`);
     const why = `${Object.keys(attributes).join(', ')} of ${id} for one node; this needs cibadmin, because pcs cannot set a parameter per node`;
@@ -301,7 +303,7 @@ function buildPerNodeParameterCommands(primitive: Primitive, word: NodeWord): Sc
 function buildLocationCommands(constraints: readonly Constraint[], word: NodeWord, pcs: PcsDialect) {
   const buildLocationCommand = (resource: string, words: readonly CommandWord[], origin: Reason) =>
     buildPcsCommand(['constraint', 'location', resource, ...words], origin);
-  // All preferences of a resource go into one command, so that the reader sees the priorities side by side.
+  // All `prefers` constraints of a resource go into one pcs command, so that the node priorities appear side by side.
   const preferences = groupedBy(
     constraints.filter((constraint) => constraint.kind === 'prefers'),
     ({ resource }) => resource,
@@ -310,8 +312,8 @@ function buildLocationCommands(constraints: readonly Constraint[], word: NodeWor
     const { resource, origin } = constraint;
     if (constraint.kind === 'avoids')
       return [buildLocationCommand(resource, ['avoids', word(constraint.node)], origin)];
-    // The rule for checks that have not reported yet gets its own comment, because its purpose is not obvious from the
-    // command.
+    // The location rule that penalises a node whose checks have no result yet gets its own comment in the script,
+    // because its purpose is not obvious from the command.
     const heading = constraint.kind === 'unreported' && { heading: origin.why };
     if (constraint.kind !== 'prefers')
       return [

@@ -32,14 +32,20 @@ interface Mention {
   readonly unit: string;
   readonly group: MovingGroup;
   /**
-   * How the line uses the unit. The roles that end in "besides" mean that the script also does other things, or that
-   * `needed-by` cannot express the weights of the check.
+   * How the configuration line uses the systemd unit:
+   * `started`: a notify script only starts the unit.
+   * `started besides`: a notify script starts the unit and does other things too.
+   * `counted`: a check tests only the unit, with the same weight on all nodes.
+   * `asked besides`: a check tests more than the unit, or its weight differs between nodes.
    */
   readonly role: 'started' | 'started besides' | 'counted' | 'asked besides';
   readonly effects: readonly TrackEffect[];
   readonly text: string;
   readonly from: BoundDirective;
-  /** The service that kp2pcm guessed from reading the script file of a check. It is absent for other lines. */
+  /**
+   * The service that a track script appears to check, judging by the content of the script file. It is absent if kp2pcm
+   * made no such guess.
+   */
   readonly guess?: ScriptService | undefined;
 }
 
@@ -155,7 +161,7 @@ function formatSuggestion(lines: readonly string[]): string[] {
 }
 
 function draftNodesSection({ nodes }: FailoverCluster): string[] {
-  // Corosync uses addresses only if they are known for all nodes.
+  // The node addresses are written into the draft only if they are known for all nodes. Otherwise Corosync uses names.
   const isKnown = nodes.every(({ addresses }) => addresses.length > 0);
   const head = isKnown
     ? 'The addresses that Corosync uses. These are the addresses from which the nodes send their VRRP advertisements. For a second Corosync link, add a second address to each node.'
@@ -211,9 +217,10 @@ function draftServicesSection(
   const taken = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const hasAddress = ({ instances }: FailoverGroup) =>
     instances.some(({ addresses }) => addresses.length > 0);
-  // A group may have routes but no VIP, so prefer a group with a VIP for the example.
+  // The example service should follow an instance or sync group that has a VIP. Some have only virtual routes.
   const moving = cluster.groups.find(hasAddress) ?? cluster.groups[0];
-  // A node has one NFS server. If several instances use it, it runs as a clone.
+  // A node can run only one NFS server. If several instances use it, the draft suggests a clone instead of a server
+  // that moves with the VIPs.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   const stored = storage.flatMap((own) =>
@@ -277,7 +284,8 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
   const filterByRole = (...roles: Mention['role'][]) => mentions.filter(({ role }) => roles.includes(role));
   const starting = new Set(filterByRole('started', 'started besides').map(({ group }) => group.source.name));
   const [follows] = starting.size === 1 ? starting : [];
-  // If no known command starts the service, a notify script file of a group that checks the service might start it.
+  // If no notify command visibly starts the service, a script file might do so. The draft then warns about the notify
+  // scripts of the first instance that checks the service.
   const hiding = mentions.find(
     ({ group }) => starting.size === 0 && listNotifyScriptFiles(group).length > 0,
   )?.group;
@@ -286,7 +294,7 @@ function draftServiceEntry(unit: string, mentions: readonly Mention[], taken: Se
       `      ${quoteYaml(source.name)}: ${sumWeightsToScore(own.flatMap(({ effects }) => effects))}`,
   );
   const commands = [...groupedBy(mentions, ({ text }) => text).values()];
-  // The unit name is converted into a valid Pacemaker resource ID.
+  // The name of the systemd unit is converted into a valid Pacemaker resource ID.
   const name = unit.replace(/[^A-Za-z0-9_.-]/g, '-').replace(/^(?![A-Za-z_])/, 's-');
   return [
     ...formatExplanation(

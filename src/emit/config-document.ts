@@ -41,7 +41,10 @@ function pickFields<T extends object, Field extends keyof T>(thing: T, ...fields
   return Object.fromEntries(entries) as { -readonly [F in Field]-?: Shown<T[F]> };
 }
 
-/** Copies the values of the named `Setting` fields of an object, and converts each value to its JSON form. */
+/**
+ * Copies the named settings of a parsed block, such as an instance's priority, to JSON. Only each value is kept,
+ * without the directive that set it.
+ */
 function pickSettingValues<Field extends string, T extends Readonly<Record<Field, Setting<unknown>>>>(
   thing: T,
   ...fields: readonly Field[]
@@ -216,8 +219,8 @@ function realServerToJson(server: VirtualServer['realServers'][number]) {
 }
 
 /**
- * Converts an LVS checker to JSON. Every branch returns an object literal, because TypeScript then lets callers access
- * a field without first narrowing by kind.
+ * Converts an LVS checker, such as TCP_CHECK, to JSON. Every case returns an object literal, because TypeScript then
+ * lets callers read any field without first testing `kind`.
  */
 function checkerToJson(checker: Checker) {
   switch (checker.kind) {
@@ -395,7 +398,7 @@ export function buildConfigDocument(nodes: readonly DescribedNode[]): ConfigDocu
   return { format: configFormat, nodes: nodes.map(nodeToJson) };
 }
 
-/** Formats the configuration document as JSON with a final newline. */
+/** Formats the output of `--emit config` as JSON with a final newline. */
 export function emitConfig(document: ConfigDocument): string {
   return visibleJson(document);
 }

@@ -15,7 +15,8 @@ import { formatReasonWithSource } from './command-words.ts';
 import { renderHeaderComment } from './target-head.ts';
 import { explainToken } from './target-token.ts';
 
-// These instructions avoid two hyphens in a row, because crmsh turns comments into XML comments.
+// The instructions for the header comment of configure.crm. They avoid two hyphens in a row, because crmsh turns
+// comments into XML comments.
 const how = [
   'To try this file in a shadow CIB, run: crm cib new kp2pcm, then crm -c kp2pcm configure load update configure.crm',
   'To load it, run: crm configure load update configure.crm. To load it while Keepalived still holds the VIPs, run crm configure property maintenance-mode=true first.',
@@ -84,7 +85,7 @@ function renderLocationConstraint(constraint: Constraint): string {
   const { id, resource, kind, node } = constraint;
   const [score] = Object.values(scoreOptionOf(constraint));
   if (kind === 'prefers' || kind === 'avoids') return `location ${id} ${resource} ${score}: ${node}`;
-  // crmsh has no syntax for several alternatives that are restricted to one node, so this rule is written as XML.
+  // crmsh has no syntax for the condition "(A or B) and #uname eq NODE", so such a location rule is written as XML.
   if (kind === 'unreported' && node !== undefined && constraint.attributes.length > 1)
     return renderXmlStatement(renderLocationXml(constraint));
   return `location ${id} ${resource} rule $id=${id}-rule ${score}: ${formatRuleCondition(constraint)}`;
@@ -121,16 +122,16 @@ function formatClause(keyword: string, values: Readonly<Record<string, string>>)
 }
 
 /**
- * Formats a crmsh comment. crmsh stores it as an XML comment, so double hyphens are removed. A trailing backslash is
- * defused, because it would continue the line.
+ * Formats a comment for configure.crm. Double hyphens are separated, because crmsh stores the text as an XML comment. A
+ * trailing backslash gets a dot after it, because it would otherwise continue the line.
  */
 function formatComment(text: string): string {
   return `# ${separateHyphens(text)}`.replace(/\\$/, '\\ .').trimEnd();
 }
 
 /**
- * True if crmsh stores the text unchanged. crmsh 4.4 parses a value twice and loses a backslash before a closing quote.
- * If the text has non-ASCII characters, crmsh also parses it as XML and drops everything after a double quote.
+ * True if crmsh can store a parameter value unchanged. crmsh 4.4 loses a backslash before a closing quote. In a value
+ * with non-ASCII characters, it also drops everything after a double quote, because it parses the value as XML.
  */
 export function isCrmshText(text: string): boolean {
   if (/^[ -~]*$/.test(text)) return !/\\$|\\"/.test(text);
@@ -138,8 +139,8 @@ export function isCrmshText(text: string): boolean {
 }
 
 /**
- * True if the text can be written as an ordinary crmsh word. crmsh would turn non-ASCII characters into XML character
- * references.
+ * True if a value can be written in crmsh's own syntax instead of as XML. That excludes non-ASCII characters, which
+ * crmsh would turn into XML character references.
  */
 function isCrmshWord(text: string): boolean {
   return isCrmshText(text) && /^[ -~]*$/.test(text);

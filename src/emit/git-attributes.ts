@@ -5,9 +5,10 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
 `;
 
 /**
- * Returns the .gitattributes of an output directory. It names each file, because the directory may also have files of the
- * user. In the full form the other scripts repeat the plan of migrate.sh above thousands of fixed lines, so a reviewer reads
- * only migrate.sh and the report. Plain scripts are all meant to be read.
+ * Renders the .gitattributes of an output directory. Each generated file is listed by name, because the user may keep
+ * other files there.
+ * backup.sh, rollback.sh and check.sh are collapsed in diffs, because they only repeat the plan of migrate.sh above
+ * thousands of fixed lines. The short scripts of `--plain` are not collapsed.
  */
 export function renderGitAttributes(isPlain: boolean): string {
   const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];

@@ -48,7 +48,10 @@ export function renderKeywordPages(placed: readonly PlacedKeyword[]): string {
   );
 }
 
-/** Renders the `kp2pcm explain` pages for an option of a list entry, such as `brd`, in each list that accepts it. */
+/**
+ * Renders the `kp2pcm explain` pages for an option such as `brd`, for each block (such as virtual_ipaddress) whose
+ * lines accept that option.
+ */
 export function renderOptionPages(word: string, lists: readonly PlacedKeyword[]): string {
   const pages = lists.flatMap(({ path, spec }) => {
     const found = spec.entry && findToken(entryShapes[spec.entry], word);
@@ -102,7 +105,9 @@ function renderKeywordFacts(spec: DirectiveSpec, siblings: DirectiveTable): stri
   );
 }
 
-/** Returns the lines that describe what a block may contain: its keywords, or the options of its entries. */
+/**
+ * Returns the part of a `kp2pcm explain` page that lists the keywords of a block, or the options that its lines accept.
+ */
 function describeBlockContents({ children, entry, body }: DirectiveSpec): string[] {
   if (children) return ['', 'Contains:', ...wrapAndIndent(children.map(({ keyword }) => keyword).join(' '))];
   if (entry) return ['', ...describeEntrySyntax(entryShapes[entry])];
@@ -136,7 +141,7 @@ export function findKeywords(word: string): PlacedKeyword[] {
   return listKeywordsWithPaths().filter(({ path }) => `/${path.join('/')}`.endsWith(`/${word}`));
 }
 
-/** Finds the list keywords whose entries accept an option. For example, virtual_ipaddress accepts `brd`. */
+/** Finds the keepalived.conf blocks whose lines accept an option. For example, virtual_ipaddress accepts `brd`. */
 export function findListsWithOption(word: string): PlacedKeyword[] {
   return listKeywordsWithPaths().filter(({ spec }) => spec.entry && findToken(entryShapes[spec.entry], word));
 }
@@ -156,15 +161,18 @@ export function suggestKeywords(word: string): readonly string[] {
   const homes = findBlocksWithKeyword(last);
   if (homes.length > 0)
     return homes.map(({ keyword, block }) => (block === '' ? keyword : `${block}/${keyword}`));
-  // Some names in Keepalived's manual were never accepted by its parser and look unlike the real keyword, so every
-  // block is asked for a suggestion.
+  // Some keywords in Keepalived's manual were never accepted by its parser, and look unlike the real keyword. To find
+  // the real one, the keyword tables of all blocks are searched.
   return listKeywordsWithPaths().flatMap(({ path, spec }) => {
     const meant = spec.children && suggestKeyword(last, spec.children);
     return meant === undefined ? [] : [[...path, meant].join('/')];
   });
 }
 
-/** Returns the keyword table of the block that contains the last keyword of a path. */
+/**
+ * Returns the keywords that are valid next to the given one. For the path `vrrp_instance/priority`, these are all
+ * keywords of vrrp_instance.
+ */
 function findEnclosingTable(path: readonly string[]): DirectiveTable {
   return path
     .slice(0, -1)

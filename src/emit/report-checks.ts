@@ -3,7 +3,8 @@ import { wasReportedByWatcher } from '../earlier-releases/stored-plans.ts';
 import type { Plan, Primitive } from '../plan/plan.ts';
 
 /**
- * For each agent that sets a node attribute, a function that describes what the agent checks, based on its parameters.
+ * For each resource agent that performs a health check, a function that turns the agent's parameters into a description
+ * for MIGRATION.md, such as `link of eth0`.
  */
 const watched: Readonly<Record<string, (attributes: Primitive['attributes']) => string>> = {
   'ocf:kp2pcm:track': ({ interface: link, command = '', user }) =>
@@ -52,7 +53,7 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
   const mayUseWatcher = agent === 'ocf:kp2pcm:track' || wasReportedByWatcher(agent);
-  // The watcher process reports each change immediately, so the monitor operation runs only every 30 s.
+  // A monitor interval of 30 s means that kp2pcm's background process (the watcher) reports each change immediately.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')
     return 'on every change';
   const every = interval === undefined ? monitor?.options['interval'] : `${interval}s`;

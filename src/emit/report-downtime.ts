@@ -4,8 +4,8 @@ import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from './report-instances.ts';
 
 /**
- * Returns the data for the "Downtime" section of the report. The comparison table is empty for a plan that was written
- * before 0.3.0.
+ * Returns the data for the "Downtime" section of MIGRATION.md. The table that compares Pacemaker with Keepalived is
+ * empty for a plan that was written before kp2pcm 0.3.0.
  */
 export function reportDowntime(plan: Plan) {
   const { tokenMs, failoverMs, fencing, downtime } = plan.cluster;

@@ -6,7 +6,10 @@ import { type CheckOffer, lineOf, type Plan, type Primitive } from '../plan/plan
 import { countCorosyncLinks } from './commands.ts';
 import { joinWithAnd } from './report-instances.ts';
 
-/** For each mapping rule that may need a kp2pcm resource agent: what the agent does, and how the user can avoid it. */
+/**
+ * For each Keepalived feature that may need one of kp2pcm's own resource agents: what the agent does, and how the user
+ * can avoid it.
+ */
 const agentUses: Readonly<Record<string, readonly [does: string, without: string]>> = {
   'virtual-address': [
     'manages a VIP with an option that IPaddr2 does not support',
@@ -52,7 +55,10 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   vmac: ['creates an interface with a virtual MAC address', 'Run kp2pcm without `--vmac macvlan`.'],
 };
 
-/** In the fast profile, these mapping rules use a kp2pcm agent even though the distribution has a suitable one. */
+/**
+ * With `--agents fast`, these Keepalived features use a kp2pcm agent even though the distribution has a suitable one.
+ * The value says what the agent does.
+ */
 const fastUses: Readonly<Record<string, string>> = {
   'virtual-address': 'manages VIPs',
   'virtual-route': 'adds routes',
@@ -80,9 +86,10 @@ function reportOwnAgents(plan: Plan) {
   return [...rows.values()].map((alike) => {
     const [{ resource, does, without }] = alike;
     const own = alike.flatMap((use) => use.resource.origin.from);
-    // An instance without notify scripts uses the notify agent only to write to a FIFO, so the FIFO's lines are shown.
+    // For an instance without notify scripts, the notify agent only writes to a FIFO. The report then cites the
+    // configuration lines that define the FIFO.
     const places = (own.length > 0 ? own : fifoLines).map(lineOf);
-    // All nodes usually have the same directive, so only its first location is shown.
+    // All nodes usually have the same directive, so the report cites only the first file and line of each directive.
     const directives = groupedBy(places, (place) => paths.get(place) ?? place);
     const lines = [...directives].map(([path, [first]]) => (path === first ? first : `${path} (${first})`));
     return { agent: resource.agent, does, without, lines: joinWithAnd(lines) };

@@ -51,9 +51,8 @@ export function buildExampleCommand(plan: Plan): string {
 const releasingEvents = ['backup', 'fault', 'stop'];
 
 /**
- * Finds nodes that lack notify_backup, notify_fault or notify_stop although notify_master apparently needs to be
- * undone. A service would keep running in the states that have no script. Nodes that lack the same scripts share one
- * entry.
+ * Finds nodes that have some, but not all, of notify_backup, notify_fault and notify_stop. A service that notify_master
+ * starts would keep running in the states that have no script. Nodes that lack the same scripts are reported together.
  */
 export function reportMissingNotifyScripts(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
@@ -83,14 +82,14 @@ export function reportMissingNotifyScripts(plan: Plan) {
   });
 }
 
-/** True if the outcome belongs to a notify script directive. */
+/** True if the translated directive is a notify script, such as `notify` or notify_master. */
 export function isNotifyScriptOutcome({ path }: Pick<Fate, 'path'>): boolean {
   return /\/notify(?:_(?:master|backup|fault|stop|deleted))?$/.test(path);
 }
 
 /**
- * Formats the command of a notify script, including the arguments that the agent appends. Example: `/etc/up.sh 'two
- * words' INSTANCE VI_1 STATE PRIORITY (as root)`.
+ * Formats the command line of a notify script, including the arguments that kp2pcm's notify agent appends.
+ * Example: `/etc/up.sh 'two words' INSTANCE VI_1 STATE PRIORITY (as root)`.
  */
 function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
   const parameter = toNotifyParameter(event);
@@ -110,7 +109,7 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
 
 const toNotifyParameter = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);
 
-/** Returns the command that a notify resource runs on the given node for each event. */
+/** Returns the notify script that a resource of the notify agent runs on the given node, for each state change. */
 export function listNotifyCommands(node: string, agent: Primitive) {
   return Object.keys(times).map((event) => ({
     id: agent.id,
@@ -137,8 +136,8 @@ function readQuotedWordsForNode(text = '', node = ''): string[] {
 }
 
 /**
- * Selects the words that apply to a node from a per-node parameter. The default words come first. A word `@NODE` starts
- * the words for that node, and a literal leading `@` is written as `@@`.
+ * Selects one node's value from a parameter of the notify agent. The parameter has the form `DEFAULT… @node1 WORDS…
+ * @node2 WORDS…`. A literal leading `@` is written as `@@`.
  */
 function selectWordsForNode(words: readonly string[], node: string): string[] {
   const own = words.slice(words.indexOf(`@${node}`) + 1);

@@ -11,7 +11,7 @@ import {
   type Plan,
 } from '../plan/plan.ts';
 
-/** Counts the directives per outcome. Outcomes that do not occur are omitted. */
+/** Counts the directives per translation outcome, such as exact or manual. Outcomes that do not occur are omitted. */
 export function countOutcomes({ fates }: Pick<Plan, 'fates'>): ReadonlyMap<FateKind, number> {
   const counts = fateKinds.map((kind) => [kind, fates.filter(({ fate }) => fate === kind).length] as const);
   return new Map(counts.filter(([, count]) => count > 0));
@@ -24,7 +24,7 @@ export function summariseOutcomes(plan: Pick<Plan, 'fates'>): string {
   return `${total} directive${total === 1 ? '' : 's'}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`;
 }
 
-/** The maximum number of directives or source lines in one list. plan.json contains all of them. */
+/** The maximum number of directives or source lines that one list in MIGRATION.md shows. plan.json has all of them. */
 const listedDirectives = 6;
 
 /**
@@ -42,7 +42,7 @@ export function groupOutcomesByReason(fates: readonly Fate[], kind: FateKind) {
     }));
     return {
       reason,
-      /** The workaround. It is empty if the outcome does not need one. */
+      /** The workaround that MIGRATION.md suggests for these directives, or an empty string if none is needed. */
       wayOut,
       directives: directives.slice(0, listedDirectives),
       /** The number of further directives that were left out of the list. */
@@ -52,16 +52,15 @@ export function groupOutcomesByReason(fates: readonly Fate[], kind: FateKind) {
 }
 
 /**
- * True if the outcome belongs to an `include` line whose file kp2pcm could not read. The file may still exist on the
- * nodes.
+ * True if the directive is an `include` line whose file kp2pcm could not read. The file may still exist on the nodes.
  */
 export function isMissingInclude({ rule, fate, path }: Fate): boolean {
   return rule === 'reader' && fate === 'ignored' && path.startsWith('include');
 }
 
 /**
- * Returns the directives with the outcome "manual" that no manual step covers, so that the report does not list a
- * directive twice.
+ * Returns the directives that must be migrated by hand and that none of the plan's manual steps mentions. MIGRATION.md
+ * lists the other ones with their step.
  */
 export function findManualOutcomesWithoutStep({
   fates,
@@ -79,8 +78,8 @@ export function formatSourceLines(places: readonly Place[]): string {
 }
 
 /**
- * Returns the plan elements that only approximate Keepalived's behaviour, grouped by reason. An element is omitted if
- * the report already lists its directives as approximate.
+ * Returns the resources, constraints and cluster settings that only approximate Keepalived's behaviour, grouped by
+ * reason. Those whose directives MIGRATION.md already lists as approximate are omitted.
  */
 export function reportApproximations(plan: Plan) {
   const told = new Set(

@@ -68,8 +68,8 @@ export function listAgentRequirements(agents: readonly string[]): string[][] {
 }
 
 /**
- * Lists the node attributes and cloned services on which the placement of the groups depends, as calls of a shell
- * function in templates/scripts/plan.sh.
+ * Lists the health checks and cloned services that decide where the resource groups run. Each item is a call of the
+ * shell function tracks_health in templates/scripts/plan.sh.
  */
 export function listPlacementDependencies(plan: Plan): string[][] {
   const { setting, clones } = contentsOf(plan);
@@ -96,8 +96,8 @@ export function listPlacementDependencies(plan: Plan): string[][] {
 }
 
 /**
- * Returns the attribute value that counts against a node in a location rule. An agent sets either 0 and 1, or the score
- * itself.
+ * Returns the value of a node attribute that means "the check has failed" for a location rule. The agent of a check
+ * sets the attribute either to 0 or 1, or directly to a score.
  */
 function findUnhealthyValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>): string {
   if (rule.kind === 'score-attribute') return '-INFINITY';
@@ -107,7 +107,8 @@ function findUnhealthyValue(rule: Exclude<AttributeRule, { kind: 'unreported' }>
 }
 
 /**
- * Lists the groups that have a preempt_delay, each with the longest delay of any node, as calls of a shell function.
+ * Returns a call of the shell function delays_failback for each resource group with a preempt_delay. If the nodes have
+ * different delays, the call has the longest.
  */
 function listFailbackDelays(plan: Plan): string[][] {
   return plan.constraints.flatMap((rule) => {
@@ -120,8 +121,8 @@ function listFailbackDelays(plan: Plan): string[][] {
 }
 
 /**
- * Lists the facts that the scripts need in addition to the pcs commands, as calls of shell functions in
- * templates/scripts/plan.sh.
+ * Lists what the generated scripts must know besides the pcs commands, such as required files, packages and secrets.
+ * Each item is a call of a shell function in templates/scripts/plan.sh.
  */
 export function listPlanFacts(plan: Plan): CommandWord[][] {
   const { release, scripts = [], secrets, balancers = [], nodes } = plan;

@@ -18,7 +18,8 @@ import { listPlanFacts } from './script-needs.ts';
 const width = 112;
 
 /**
- * Builds the template data for the first page of the scripts, which contains everything that is specific to the plan.
+ * Builds the template data for the top of each generated script (its "first page"), which contains everything that is
+ * specific to this cluster.
  */
 export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
   const { nodes, cluster, files, instances, planId } = plan;
@@ -46,12 +47,12 @@ export function buildFirstPageView(plan: Plan, pcs: PcsDialect) {
     planCommands: layOutCommandBlocks(commands.filter(({ step }) => step === 'configure')),
     needs: needs.map(wrapCommand),
     literal: hasLiteralShellCharacters([...commands.flatMap(({ words }) => words), ...needs.flat()]),
-    /** The plan-specific files to install on the nodes. Agents are excluded, because they go below the first page. */
+    /** The files to install on the nodes, except for resource agents, which migrate.sh embeds further down. */
     files: files
       .filter((file) => !isAgentFile(file))
       .map(({ node, ...file }) => ({
         ...file,
-        /** The only node that gets the file, or null if all nodes get it. */
+        /** The only node on which the file is installed, or null if it is installed on all nodes. */
         node: node === undefined ? null : word(node),
         why: visibleLine(file.why),
       })),
@@ -74,9 +75,12 @@ export function layOutCommandBlocks(commands: readonly ScriptCommand[]) {
   }));
 }
 
-/** Returns the editable shell variables that hold the assumed node names at the top of the scripts. */
+/**
+ * Returns the shell variables for the node names that kp2pcm had to guess. The user can edit them at the top of each
+ * generated script.
+ */
 export function listNodeVariables({ nodes }: Plan) {
-  // The variables are padded, because shfmt aligns the trailing comments of adjacent lines.
+  // The variable assignments are padded to equal length, because shfmt aligns the trailing comments of adjacent lines.
   const lengthOf = (name: string, variable?: string) =>
     variable ? `${variable}${quoteText(name)}`.length : 0;
   const longest = Math.max(...nodes.map(({ name, variable }) => lengthOf(name, variable)));
@@ -96,8 +100,8 @@ export function listNodeVariables({ nodes }: Plan) {
 }
 
 /**
- * Returns the variable of each assumed node name, with an address or priority by which
- * templates/scripts/assumed-names.sh can identify the node.
+ * For each node whose name kp2pcm had to guess, returns its shell variable and its address or VRRP priority.
+ * templates/scripts/assumed-names.sh uses these to identify the real node.
  */
 function listAssumedNodes({ nodes, instances }: Plan): string[] {
   const [first] = instances;
@@ -120,7 +124,8 @@ function describeInstalledFiles(files: readonly PlanFile[]): string {
 }
 
 /**
- * Explains how the location scores of the first group are calculated. The text does not change when a priority changes.
+ * Returns the script comment that explains how location scores are derived from Keepalived's priorities, based on the
+ * first resource group. The text does not change when a priority changes.
  */
 function explainScores({ instances }: Plan): string {
   const rule = 'The node with the highest total score runs the group.';

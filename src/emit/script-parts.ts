@@ -37,8 +37,8 @@ const hasNotifyScripts = (plan: Plan) =>
   );
 
 /**
- * True if the plan has enough commands to justify the helper that runs them in one pcs process. Each start of pcs takes
- * about half a second.
+ * True if the plan has so many pcs commands that migrate.sh should run them all in one pcs process. Each start of pcs
+ * takes about half a second.
  */
 const hasManyCommands = ({ commands }: Plan) =>
   commands.filter(({ step }) => step === 'configure').length > 10;
@@ -51,8 +51,8 @@ const usesOwnVipAgent = (plan: Plan) =>
 const hasNfsServer = usesAgent(/^ocf:heartbeat:nfsserver$/);
 
 /**
- * The script parts, in the order in which they appear in a script. A part that adds to a hook must come after the parts
- * that set that hook.
+ * The files of templates/scripts, in the order in which they appear in a generated script. A file that appends to a
+ * hook (a list of shell functions to call) must come after the files that set that hook.
  */
 const parts: readonly Part[] = [
   { name: 'run', in: all },
@@ -150,7 +150,7 @@ const parts: readonly Part[] = [
   },
 ];
 
-/** Returns the names of the parts that a script needs for the given plan, in order. */
+/** Returns the names of the files in templates/scripts that a generated script needs for the given plan, in order. */
 export function selectScriptParts(plan: Plan, script: ScriptName): PartName[] {
   return parts
     .filter((part) => part.in.includes(script) && (part.when?.(plan) ?? true))

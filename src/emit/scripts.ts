@@ -54,7 +54,7 @@ export function emitScripts(
   });
 }
 
-/** A section of a script below the first page, with its titles for the table of contents. */
+/** A section of a generated script, with the titles under which the script's table of contents lists it. */
 interface Section {
   readonly titles: readonly string[];
   readonly text: string;
@@ -77,7 +77,10 @@ function layOutScript(
   return { name, page: renderTemplate(name, view), parts, fixed };
 }
 
-/** Returns the sections that only migrate.sh has: the agents that it installs, and the other scripts that it writes. */
+/**
+ * Returns the sections that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
+ * check.sh.
+ */
 function listSectionsOfMigrate(plan: Plan, parts: readonly PartName[], others: readonly Script[]): Section[] {
   const agents = plan.files.filter(isAgentFile);
   const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
@@ -101,8 +104,8 @@ function renderInstallAgentsFunction(agents: readonly PlanFile[]): string {
 const sums = new Map<string, string>();
 
 /**
- * Returns the checksum of a text, with caching. The cache stays small, because most plans share the same fixed script
- * parts.
+ * Returns the SHA-256 checksum of a text, with caching. The cache stays small, because most plans produce the same
+ * script code.
  */
 function computeCachedChecksum(text: string): string {
   const sum = sums.get(text) ?? checksumOf(text);

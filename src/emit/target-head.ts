@@ -4,9 +4,10 @@ import { visibleLine } from '../shell/quote-text.ts';
 import { wrapText } from './escaped-text.ts';
 
 /**
- * Returns the pcs arguments for the constraints that make a group follow a promotable resource. The role name Promoted
- * needs pcs 0.10.10. The VIPs stay up until the demotion has finished, because pgsqlms promotes a standby only after it
- * has received all data.
+ * Returns the pcs arguments for the constraints that keep a resource group on the node where a promotable resource is
+ * promoted. They use the role name Promoted, which needs pcs 0.10.10.
+ * The VIPs stay up until the demotion has finished, because the PostgreSQL agent pgsqlms promotes a standby only after
+ * the standby has received all data.
  */
 export function buildFollowConstraints({ id, group, resource }: Followed, plan: PlanBody): string[][] {
   const buildOrderConstraint = (name: string, first: readonly string[], second: readonly string[]) => {

@@ -32,7 +32,7 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: insertSecretVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
-    // The header needs no instructions about secrets, because this script reads them itself.
+    // The header comment of configure.sh needs no instructions about secrets, because that script reads them itself.
     head: renderHeaderComment(
       { ...plan, secrets: [] },
       [...how, explainToken(plan)],

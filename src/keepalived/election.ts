@@ -3,24 +3,27 @@ import { isAtLeast, type Release } from '../../grammar/source/release.ts';
 import { ownerPriority } from './instances/vrrp-instance.ts';
 import type { VrrpInstance } from './node-configuration.ts';
 
-/** The kind and name that identify a tracked object on a node. */
+/** Identifies a tracked script, interface, process, file or BFD session on a node by its kind and name. */
 export type ObjectName = Pick<TrackedObject, 'kind' | 'name'>;
 
-/** Returns a key that identifies a tracked object on a particular node. */
+/** Returns a map key for a tracked script, interface, process, file or BFD session on a particular node. */
 export function objectKey(node: string, { kind, name }: ObjectName): string {
   return `${node} ${kind} ${name}`;
 }
 
-/** The state of all nodes and tracked objects, which decides an election. It does not include who is master. */
+/**
+ * The input of a VRRP election: which nodes are down, which checks fail, and what the tracked files contain. It does
+ * not include which node is master.
+ */
 export interface Conditions {
   /** The nodes that are down, or on which Keepalived is not running. */
   readonly away: ReadonlySet<string>;
   /**
-   * The tracked objects that are not in their normal state, by object key. The value is the number in a tracked file,
-   * or 0 for any other object that fails.
+   * The failing checks, and the tracked files that do not contain 0. The key comes from `buildTrackedObjectMapKey`. The
+   * value is the number in the file, or 0 for a failing check.
    */
   readonly unusual: ReadonlyMap<string, number>;
-  /** The keys of the checks that fail because a notify script has stopped their service. */
+  /** The checks that fail because a notify script has stopped the service that they test, as `NODE KIND NAME`. */
   readonly stopped?: ReadonlySet<string>;
 }
 
@@ -56,7 +59,7 @@ export function after(conditions: Conditions, event: ClusterEvent): Conditions {
   return { away, unusual };
 }
 
-/** True if the event changes the conditions. For example, a node that is already down cannot fail again. */
+/** True if the event would change the state of a node or check. For example, a node that is down cannot fail again. */
 export function happens({ away, unusual }: Conditions, event: ClusterEvent): boolean {
   if (!('object' in event)) return (event.kind === 'returns') === away.has(event.node);
   const key = objectKey(event.node, event.object);
@@ -70,24 +73,29 @@ export type TrackedKind = 'script' | 'interface' | 'process' | 'file' | 'bfd';
 export interface TrackedObject {
   readonly kind: TrackedKind;
   readonly name: string;
-  /** The change of priority. With weight 0, a failure puts the instance into FAULT instead. */
+  /** The amount by which this check changes the instance's priority. With 0, a failure puts the instance into FAULT. */
   readonly weight: number;
   readonly reverse: boolean;
-  /** True if the track entry specifies its own weight. That decides how a sync group treats a tracked file. */
+  /**
+   * True if the line in the track_* block has its own `weight`. In a member of a sync group without
+   * sync_group_tracking_weight, a tracked file with a non-zero weight there is ignored, and one with none gets weight 0.
+   */
   readonly ownWeight?: boolean;
   /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: boolean;
   /**
-   * Set for a check that stops Keepalived, which releases the VIPs just as weight 0 would. Pacemaker sees only the exit
-   * code of the check. The value is the weight of a failure in Pacemaker, or `success` if the check always succeeds
-   * there.
+   * Set for a track script that stops Keepalived on failure, and so releases the VIPs. In Pacemaker only the script's
+   * exit code counts. The value is the weight that a failure has in Pacemaker, or `success` if the script always exits
+   * with 0.
    */
   readonly inPacemaker?: number | 'success';
   /** The service that the check tests, if it tests nothing else. */
   readonly asks?: string;
   /** Set if notify scripts stop the checked service on nodes that do not hold the VIPs. */
   readonly stopped?: StoppedService;
-  /** The source positions of the track entry and of the object's definition. */
+  /**
+   * The source positions of the line in the track_* block and of the definition that it names, such as a vrrp_script.
+   */
   readonly from: readonly Span[];
 }
 
@@ -96,11 +104,11 @@ export interface StoppedService {
   readonly unit: string;
   /** The first of the states BACKUP, FAULT and STOP in which a notify script stops the service. */
   readonly state: 'backup' | 'fault' | 'stop';
-  /** True if the notify script belongs to the instance or sync group that tracks the service, not to another one. */
+  /** True if the same instance or sync group both tracks the service and has the notify script that stops it. */
   readonly isOwn: boolean;
   /** True if the check only mentions the name of the service, and may really test something else. */
   readonly isGuess: boolean;
-  /** True if the check fails before a node that has just started can become master. */
+  /** True if the check detects the stopped service before a node that has just started can become master. */
   readonly isNoticedFirst: boolean;
   /** The source positions of the notify directive, and of the line in the script that stops the service. */
   readonly by: readonly Span[];
@@ -116,7 +124,7 @@ export interface ElectionMember {
   readonly preempts: boolean;
   /** True if the instance starts as master even when another node is master. Their adverts then decide who stays. */
   readonly takesAtStart?: boolean;
-  /** True if this address owner stops being master when it receives an advert from another address owner. */
+  /** True if this instance has priority 255 and stops being master when another node also advertises priority 255. */
   readonly givesWayToOwner?: boolean;
   readonly preemptDelayMs: number;
   readonly version: 2 | 3;
@@ -137,7 +145,10 @@ export interface ElectionMember {
   readonly from: readonly Span[];
 }
 
-/** A single instance, or all instances of a sync group, on one node. A contender changes state as a unit. */
+/**
+ * A contender is what competes for MASTER on one node: a single VRRP instance, or all instances of a sync group, which
+ * change state together.
+ */
 export interface Contender {
   readonly node: string;
   readonly members: readonly ElectionMember[];
@@ -150,15 +161,18 @@ export interface Contender {
   };
 }
 
-/** All contenders that compete for the same VIPs, directly or because a sync group links their instances. */
+/** The VRRP instances on all nodes that compete for the same VIPs, plus the instances that sync groups tie to them. */
 export interface ElectionGroup {
   readonly name: string;
   readonly contenders: readonly Contender[];
-  /** If this is false, effective priorities are not limited to the range 1 to 254 as they are in Keepalived. */
+  /** Keepalived limits effective priorities to the range 1 to 254. Set this to false to simulate without that limit. */
   readonly clamps?: false;
 }
 
-/** Returns a copy of the election group with `change` applied to the tracked objects of each member and sync group. */
+/**
+ * Returns a copy of the election group in which `change` has replaced the list of checks of each instance and sync
+ * group.
+ */
 export function withTracked(
   group: ElectionGroup,
   change: (tracked: readonly TrackedObject[]) => readonly TrackedObject[],
@@ -174,11 +188,13 @@ export function withTracked(
 const isAddressOwner = ({ priority }: ElectionMember): boolean => priority === ownerPriority;
 
 /**
- * Returns the tracked objects that affect an instance, with their effective weights (measured with 2.2.7).
- * An address owner ignores its weighted entries. So does a member of a sync group without sync_group_tracking_weight,
- * with two exceptions. Interfaces and processes keep their weights, although Keepalived logs the opposite for
- * interfaces. A file whose entry has no weight of its own gets weight 0.
- * The entries of the sync group apply to every member. They get weight 0 if any member is an address owner.
+ * Returns the checks and tracked files that affect an instance, with their effective weights (measured with Keepalived
+ * 2.2.7):
+ * - An instance with priority 255 ignores its checks that have a weight.
+ * - So does a member of a sync group without sync_group_tracking_weight. However, its interfaces and processes keep
+ * their weights (although Keepalived logs the opposite for interfaces), and a track_file line without a weight gets
+ * weight 0.
+ * - The checks of the sync group apply to every member. They get weight 0 if any member has priority 255.
  */
 export function countedObjects(contender: Contender, member: ElectionMember): readonly TrackedObject[] {
   const { syncGroup, members } = contender;
@@ -191,13 +207,13 @@ export function countedObjects(contender: Contender, member: ElectionMember): re
   });
   const hard = members.some(isAddressOwner);
   const shared = (syncGroup?.tracked ?? []).map((object) => (hard ? { ...object, weight: 0 } : object));
-  // If both the instance and its sync group track an object, only the entry of the instance is used.
+  // If both an instance and its sync group track the same script, file or other object, the instance's weight is used.
   const isKnown = ({ kind, name }: TrackedObject) =>
     own.some((object) => object.kind === kind && object.name === name);
   return [...own, ...shared.filter((object) => !isKnown(object))];
 }
 
-/** Returns the effect of one tracked object on an instance: a change of priority, or `fault`. */
+/** Returns the effect of one check or tracked file on an instance: a change of priority, or `fault`. */
 export function priorityAdjustmentOf(
   { kind, weight, reverse }: Pick<TrackedObject, 'kind' | 'weight' | 'reverse'>,
   state: number,
@@ -222,7 +238,10 @@ function listPriorityAdjustments(contender: Contender, member: ElectionMember, c
   );
 }
 
-/** True if the contender is in FAULT. One member in FAULT puts its whole sync group into FAULT. */
+/**
+ * True if an instance or sync group is in FAULT on its node. One instance in FAULT puts its whole sync group into
+ * FAULT.
+ */
 export function isInFault(contender: Contender, conditions: Conditions): boolean {
   return contender.members.some((member) =>
     listPriorityAdjustments(contender, member, conditions).includes('fault'),
@@ -252,14 +271,17 @@ export function effectivePriority(
 }
 
 /**
- * True if the release drops adverts that list other addresses than its own. Since 2.3.3, Keepalived only logs the
- * difference (see vrrp_check_packet).
+ * True if this Keepalived release drops an advert whose VIPs differ from those of the receiving instance. Since 2.3.3,
+ * Keepalived only logs the difference (see vrrp_check_packet).
  */
 export function comparesAdvertAddresses(release: Release): boolean {
   return !isAtLeast(release, '2.3.3');
 }
 
-/** True if an instance starts as master even when another node is master. Since 2.0.0, only an address owner does. */
+/**
+ * True if an instance starts as master even when another node is master. That needs `state MASTER` and, since
+ * Keepalived 2.0.0, also priority 255.
+ */
 export function startsAsMaster(
   { state, priority }: Pick<VrrpInstance, 'state' | 'priority'>,
   release: Release,
@@ -268,9 +290,9 @@ export function startsAsMaster(
 }
 
 /**
- * True if an address owner that is master lowers its priority when another owner sends an advert (tested with 2.2.7).
- * In earlier and later releases, the node with the higher source address wins, as it does for any equal priorities (see
- * vrrp_state_master_rx).
+ * True if, in this Keepalived release, a master with priority 255 lowers its priority when another node also advertises
+ * 255 (tested with 2.2.7). Before 2.0.0 and since 2.3.3, the higher source address wins, as for any equal priorities
+ * (see vrrp_state_master_rx).
  */
 export function ownerYieldsToOtherOwner(release: Release): boolean {
   return isAtLeast(release, '2.0.0') && !isAtLeast(release, '2.3.3');
@@ -279,24 +301,29 @@ export function ownerYieldsToOtherOwner(release: Release): boolean {
 /** A check of a service that is stopped by the notify scripts of the same instance or sync group. */
 type SelfStoppedCheck = TrackedObject & Required<Pick<TrackedObject, 'stopped'>>;
 
-/** Returns all objects that the instances of a contender, or their sync group, track. */
+/**
+ * Returns all scripts, interfaces, processes, files and BFD sessions that the instances or their sync group track on
+ * one node.
+ */
 export function listTrackedObjects({ members, syncGroup }: Contender): readonly TrackedObject[] {
   return [...members.flatMap(({ tracked }) => tracked), ...(syncGroup?.tracked ?? [])];
 }
 
-/** Returns the checks that certainly test a service which the contender's own notify scripts stop. */
+/** Returns the checks that certainly test a service which a notify script of the same instance or sync group stops. */
 function findSelfStoppedChecks(contender: Contender): SelfStoppedCheck[] {
   return listTrackedObjects(contender).filter(
     (object): object is SelfStoppedCheck => object.stopped?.isOwn === true && !object.stopped.isGuess,
   );
 }
 
-/** Returns a copy of the election group that assumes that every service runs on every node. */
+/**
+ * Returns a copy of the election group in which notify scripts stop no services, so every service runs on every node.
+ */
 export function withAllServices(group: ElectionGroup): ElectionGroup {
   return withTracked(group, (tracked) => tracked.map(({ stopped: _, ...object }) => object));
 }
 
-/** True if the notify scripts of the group stop a service that its own checks test. */
+/** True if an instance or sync group checks a service that its own notify scripts stop, on any node. */
 export function stopsServices({ contenders }: ElectionGroup): boolean {
   return contenders.some((contender) => findSelfStoppedChecks(contender).length > 0);
 }
@@ -352,8 +379,8 @@ export function filterStillStoppedChecks(
 }
 
 /**
- * Returns the conditions that apply to one election group after an event. They include the services that its own notify
- * scripts have stopped, and those that the scripts of other groups have stopped.
+ * Returns the state of nodes and checks as one election group sees it after an event. A check also fails if a notify
+ * script of this group, or of another group, has stopped the service that the check tests.
  * @param own - The checks whose service the group's own notify scripts had stopped before the event.
  */
 export function computeGroupConditions(
@@ -392,15 +419,15 @@ export function computeMasterDownTimeMs(timers: Timers, priority: number): numbe
   return timers.downTimerAdverts * timers.advertIntervalMs + computeSkewTimeMs(timers, priority);
 }
 
-/** The indexes of the contenders that are master, in ascending order. */
+/** The instances or sync groups that are master, as ascending indexes into `ElectionGroup.contenders`. */
 export type Masters = readonly number[];
 
 /** A stable result of an election, which lasts until the next event. */
 export interface Settled {
   readonly masters: Masters;
-  /** The longest time that the VRRP timers need to reach this state after the event. */
+  /** The longest time from a failure or other event until the VRRP timers have produced this election result. */
   readonly withinMs: number;
-  /** The keys of the checks whose service the group's notify scripts have stopped. */
+  /** The checks that fail because the group's notify scripts have stopped their service, as `NODE KIND NAME`. */
   readonly stopped?: ReadonlySet<string>;
 }
 
@@ -474,7 +501,7 @@ export function activeNodesIn({ contenders }: ElectionGroup, masters: Masters): 
 interface Entry {
   readonly contender: Contender;
   readonly able: boolean;
-  /** The members of the contender with their effective priorities, by instance name. */
+  /** The instances on this node with their effective priorities, by instance name. */
   readonly members: ReadonlyMap<string, { readonly member: ElectionMember; readonly priority: number }>;
 }
 
@@ -500,7 +527,10 @@ class ElectionRound {
     return this.entries[index]?.able ?? false;
   }
 
-  /** Returns the states that can follow the given state. The list is empty if the state is stable. */
+  /**
+   * Returns the possible sets of masters after the next step of the election. The list is empty if the election is
+   * stable.
+   */
   findNextStates({ masters, withinMs }: Settled): Settled[] {
     const yielding = masters.filter((index) => masters.some((other) => this.yieldsToMaster(index, other)));
     if (yielding.length > 0) {
@@ -508,7 +538,7 @@ class ElectionRound {
         masters: masters.filter((index) => !gone.includes(index)),
         withinMs,
       });
-      // If every master would yield to another one, the first advert decides, so any of them may step down.
+      // If several masters would each yield to another one, the first advert decides, so any of them may step down.
       return yielding.length < masters.length
         ? [removeMasters(yielding)]
         : yielding.map((master) => removeMasters([master]));
@@ -520,8 +550,8 @@ class ElectionRound {
     const waits = wanting.map((index) => this.getTakeoverDelayMs(index, masters));
     const shortest = Math.min(...waits);
     const first = wanting.filter((_, place) => waits[place] === shortest);
-    // Any of the backups with the shortest wait may advertise first. The others accept its advert, whatever their
-    // source addresses are.
+    // Any of the backups with the shortest timeout may advertise first and become master. The other backups then stay
+    // backup, even if they have a higher source address.
     return first.map((index) => ({
       masters: [...masters, index].sort((a, b) => a - b),
       withinMs: withinMs + shortest,
@@ -545,7 +575,10 @@ class ElectionRound {
     return this.options.started.includes(this.entries[index]?.contender.node ?? '');
   }
 
-  /** True if a backup takes over. That requires that none of its instances accepts any current master. */
+  /**
+   * True if a backup takes over. Each of its instances must be allowed to preempt, and have a higher priority than,
+   * every master whose adverts it accepts.
+   */
   private wantsToTakeOver(index: number, masters: Masters): boolean {
     return masters.every((master) =>
       this.pairCompetingInstances(index, master).every(
@@ -567,7 +600,10 @@ class ElectionRound {
     );
   }
 
-  /** Pairs the instances of two contenders on different nodes, wherever the first accepts the adverts of the second. */
+  /**
+   * Pairs each instance on one node with the same instance on another node, if the first accepts the adverts of the
+   * second.
+   */
   private pairCompetingInstances(index: number, other: number) {
     const [own, heard] = [this.entries[index], this.entries[other]];
     if (!own || !heard || own.contender.node === heard.contender.node) return [];

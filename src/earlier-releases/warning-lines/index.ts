@@ -1,5 +1,6 @@
-// An `accepted` entry in kp2pcm.yaml quotes a part of a warning's first line. To keep such entries working, each
-// rewording of a first line has a row in one of these tables. The rows of a code are applied from first to last.
+// An `accepted` entry in kp2pcm.yaml quotes a part of a warning's first line. So that such entries keep working after a
+// warning is reworded, the tables in this directory record the current and the earlier wording. Several rewordings of
+// one message code are undone in table order.
 import { clusterRewordings } from './cluster.ts';
 import { mappingRewordings } from './mapping.ts';
 import { outputRewordings } from './output.ts';

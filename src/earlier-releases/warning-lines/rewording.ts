@@ -1,20 +1,26 @@
 /** A part of a warning's first line that has been reworded since a release. */
 export interface Rewording {
   readonly code: string;
-  /** Today's text. `{name}` stands for any text. At the start or the end, it reaches to that end of the line. */
+  /**
+   * The current wording of a part of the warning. A placeholder such as `{name}` matches any text. A placeholder at the
+   * start or the end matches the whole rest of the line on that side.
+   */
   readonly now: string;
-  /** The released text, with the same names in any order. */
+  /** The wording in earlier releases. It has the same `{name}` placeholders as the current wording, in any order. */
   readonly earlier: string;
 }
 
 const placeholder = /\{(\w+)\}/g;
 
-/** Returns the line with the released wording, or the unchanged line if it does not contain today's wording. */
+/**
+ * Returns the first line of a warning with one rewording undone. A line without the current wording stays unchanged.
+ */
 export function undoRewording(line: string, { now, earlier }: Rewording): string {
   const [opening = '', ...rest] = now.split(placeholder);
   if (rest.length === 0) return line.replaceAll(now, () => earlier);
 
-  // A search for each fixed part in turn takes linear time, which a regular expression would not.
+  // The texts between the placeholders are searched for one after another. That takes linear time, which a regular
+  // expression would not.
   const start = line.indexOf(opening);
   if (start < 0) return line;
   const values = new Map<string, string>();

@@ -17,7 +17,8 @@ const lineWidth = 120;
  */
 export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
   const commands = layOutCommands(plan, pcs);
-  // The real node names are known only when the script runs.
+  // The default cluster name is made from the node names. If some of those were guessed, the script must build the
+  // cluster name at run time from the real ones.
   const namesCluster =
     plan.nodes.some(({ variable }) => variable) && plan.cluster.name === buildDefaultClusterName(plan.nodes);
   const layOutStep = (step: ScriptCommand['step'], adapt: (words: CommandWord[]) => CommandWord[]) =>
@@ -38,8 +39,9 @@ export function layOutPlainCommands(plan: Plan, pcs: PcsDialect) {
 }
 
 /**
- * Returns the source lines of a command. A link monitor has none of its own and uses those of the next command, its
- * rule. A rule without source lines uses those of its group.
+ * Returns the configuration lines that a pcs command comes from. The resource that monitors a network link has none, so
+ * it uses those of the next command, which creates its location rule. A location rule that has none uses those of its
+ * resource group.
  */
 function findSourceLines(
   plan: Plan,
@@ -53,16 +55,16 @@ function findSourceLines(
 }
 
 function explainCommand({ words, why }: ScriptCommand, from: readonly Place[]): string {
-  // `pcs resource meta` has the same reason as the group command before it, so it gets its own text to avoid a repeated
-  // comment.
+  // `pcs resource meta` gets its own comment. Otherwise it would repeat the comment of the preceding `pcs resource
+  // group add`.
   const isGroupSettings = argvOf(words).join(' ').startsWith('pcs resource meta ');
   const reason = isGroupSettings ? 'these settings control failback, and how failures move the group' : why;
   return visibleLine(from.length > 0 ? `${reason} (${formatSourceLines(from)})` : reason);
 }
 
 /**
- * Adapts a cluster setup command for the plain script. Variables that the script lacks, such as the token, are replaced
- * by their values, and `setup` also starts the cluster.
+ * Adapts a cluster setup command for the migrate.sh of `--plain`. Shell variables that this script does not define,
+ * such as TOKEN, are replaced by their values. `pcs cluster setup` also gets --start.
  */
 function adaptClusterCommand(words: CommandWord[], namesCluster: boolean): CommandWord[] {
   const isKept = (word: CommandWord) =>

@@ -19,7 +19,7 @@ export function joinCommand(...words: readonly string[]): string {
 const harmlessAgents =
   /^stonith:|^ocf:(?:heartbeat:ethmonitor|pacemaker:ping|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
 
-/** Lists the IDs of the resources that stay unmanaged until the cutover. */
+/** Lists the IDs of the resources that Pacemaker must not manage until it takes over the VIPs from Keepalived. */
 export function listResourcesToStartAtCutover(plan: Plan): string[] {
   return contentsOf(plan)
     .outermost.filter(
@@ -35,7 +35,7 @@ export function listUnits(plan: Plan) {
   return outermost.flatMap(({ id }) => {
     const banned = (locations.get(id) ?? []).flatMap((rule) => (rule.kind === 'avoids' ? [rule.node] : []));
     const allowed = plan.nodes.filter(({ name }) => !banned.includes(name));
-    /** The nodes on which the unit may run. A single entry with the node null means all nodes. */
+    /** The nodes on which the systemd unit may run. `[{ node: null }]` means all nodes. */
     const places = banned.length === 0 ? [{ node: null }] : allowed.map(({ name }) => ({ node: word(name) }));
     return listMemberPrimitives(plan, id)
       .filter(({ agent }) => agent.startsWith('systemd:'))
@@ -51,8 +51,8 @@ function describeUnit({ agent, origin }: Primitive) {
   // only.
   const start = origin.rule === 'notified-service' ? [] : ['--now', '--no-block'];
   return {
-    // An alias is rejected, because `systemctl disable` would remove it and Pacemaker could then no longer find the
-    // service.
+    // A unit name that is only a systemd alias is rejected. `systemctl disable` would remove the alias, and Pacemaker
+    // could then no longer find the service.
     check: `systemctl cat ${quoted} >/dev/null && test "$(systemctl show -p Id --value ${quoted})" = ${quoted}`,
     missing: visibleLine(`${unit} is missing on a node, or is only an alias of another unit.`),
     disable: joinCommand('systemctl', 'disable', unit),
@@ -63,8 +63,8 @@ function describeUnit({ agent, origin }: Primitive) {
 }
 
 /**
- * For each group with notify scripts, returns a VIP that identifies its active node, and the commands that record the
- * current state so that the cutover runs no script.
+ * Returns the commands that tell the notify agent the current state (MASTER or BACKUP) of each node, so that the
+ * migration triggers no notify script. Each group also gets a VIP by which its MASTER can be found.
  */
 export function listNotifiers(plan: Plan) {
   const { notifiers } = contentsOf(plan);
@@ -76,7 +76,10 @@ export function listNotifiers(plan: Plan) {
   });
 }
 
-/** True if keepalived.conf has notify scripts, whether an agent runs them or a service has replaced them. */
+/**
+ * True if keepalived.conf has notify scripts. It does not matter whether the cluster still runs them, or whether a
+ * service managed by Pacemaker has replaced them.
+ */
 export function hasNotifyScripts(plan: Plan): boolean {
   const { notifiers, primitives } = contentsOf(plan);
   return notifiers.length > 0 || primitives.some(({ origin }) => origin.rule === 'notified-service');

@@ -29,8 +29,8 @@ export function reportUnsupportedByPlainScripts(
     find(plan),
   );
   obstacles.push(...findChecksThatTestKeepalived(diagnostics));
-  // Python agents are reported only if there is no other obstacle, because they usually belong to a feature that is
-  // already reported.
+  // Resource agents that contain Python are reported only if nothing else prevents `--plain`, because they usually
+  // belong to a feature that is already reported.
   const all = obstacles.length > 0 ? obstacles : findPythonAgents(plan);
   return [...groupedBy(all, ({ reason }) => reason).values()].map(([first]) => reportObstacle(first));
 }

@@ -24,16 +24,17 @@ import {
 type ScriptName = Extract<ArtefactName, `${string}.sh`>;
 
 /**
- * The directory of the state files on the nodes. Its name and its layout are those of kp2pcm 0.2.0, so the full
- * migrate.sh takes over a plain cluster in the same way as one of that release (templates/scripts/earlier-releases.sh).
+ * Returns the directory in which the `--plain` scripts keep their state files on the nodes. Its name and layout are
+ * those of kp2pcm 0.2.0, so the full migrate.sh needs no extra code to take over such a cluster (see
+ * templates/scripts/earlier-releases.sh).
  */
 export function plainStateDirectoryOf({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;
 }
 
 /**
- * Renders the short, linear scripts of `--plain`. If only migrate.sh is requested, it embeds rollback.sh and writes it
- * at run time.
+ * Renders the short, linear scripts of `--plain`. If only migrate.sh is requested, rollback.sh is embedded in it, and
+ * migrate.sh writes that file at run time.
  */
 export function emitPlainScripts(
   plan: Plan,
@@ -62,7 +63,7 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     sources: visibleLine(plan.sources.join(', ')),
     version: describeBuild(thisBuild),
     state: plainStateDirectoryOf(plan),
-    // The full scripts use the same lock file and the same drop-in.
+    // The scripts without `--plain` use the same lock file and the same systemd drop-in for keepalived.service.
     lockFile: '/run/kp2pcm.lock',
     dropIn: '/run/systemd/system/keepalived.service.d/zzzz-kp2pcm.conf',
     corosyncDropIn: corosyncDropInPathOf(plan),
@@ -100,7 +101,10 @@ function buildView(plan: Plan, pcs: PcsDialect) {
     files: plan.files.map(({ node, why, ...file }) => ({
       ...file,
       why: visibleLine(why),
-      /** If only one node gets the file, this is the position of the shell argument that holds that node's name. */
+      /**
+       * For a file that is installed on one node only: the number of the positional shell parameter that holds the name
+       * of that node. Empty if all nodes get the file.
+       */
       nodeArgument: node === undefined ? '' : `${nodes.findIndex(({ name }) => name === node) + 2}`,
     })),
   };
@@ -113,8 +117,8 @@ export function estimateElectionSeconds({ instances }: Plan): number {
 }
 
 /**
- * Lists the nodes whose names are only assumed. migrate.sh and backup.sh take the real names as arguments, in this
- * order.
+ * Lists the nodes whose host names kp2pcm had to guess. migrate.sh and backup.sh take the real names as arguments, in
+ * this order.
  */
 export function listNameArguments({ nodes }: Plan) {
   return nodes
