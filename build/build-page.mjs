@@ -10,7 +10,7 @@ import { licencesOf } from './package/licences.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Writes the page into a directory. */
+/** Builds the browser page and writes it to kp2pcm.html in the given directory. */
 export async function buildPage(folder) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
@@ -29,11 +29,11 @@ export async function buildPage(folder) {
     logLevel: 'warning',
   });
   const source = (name) => readFileSync(join(root, 'src/page', name), 'utf8');
-  // Inside an HTML page, `<!--` would begin a comment.
+  // The bundled script is embedded in an HTML page, where `<!--` would begin a comment. So that string is escaped.
   const script = outputFiles[0].text.replaceAll('<!--', '\\x3c!--');
   const { code: style } = await transform(source('page.css'), { loader: 'css', minify: true });
   const licences = licencesOf([metafile], root);
-  // These strings would end the script element or the licence comment too early.
+  // `</script` in the script, or `-->` in a licence, would end the surrounding HTML element or comment too early.
   if (/<\/script/i.test(script) || licences.includes('-->')) throw new Error('the page would end too early');
   const sumOf = (text) => createHash('sha256').update(text).digest('base64');
   const parts = {

@@ -32,12 +32,13 @@ const program = await build({
   ...commonJs,
   entryPoints: ['src/cli/program.ts'],
   outfile: join(folder, 'program.cjs'),
-  // The program is wrapped in a function, which src/cli/load-program.ts calls.
+  // The bundled code is wrapped in a function, so that src/cli/load-program.ts can pass `require` and `module` to it.
   banner: { js: '(function (require, module, exports) {' },
   footer: { js: '})' },
   // A script that V8 runs from its code cache cannot use import(), so lazy imports become calls of require().
   supported: { 'dynamic-import': false },
-  // Commander loads child_process at start-up for external subcommands. kp2pcm has none, and saves 4 ms with a stub.
+  // The Commander library imports child_process only to start external subcommands. kp2pcm has no such subcommands,
+  // so an empty module replaces child_process and saves 4 ms at start-up.
   alias: {
     'node:child_process': './src/cli/no-child-process.ts',
     '@noble/hashes/sha2.js': './src/cli/node-sha256.ts',
@@ -48,15 +49,15 @@ await build({
   ...commonJs,
   entryPoints: ['src/cli/kp2pcm.ts'],
   outfile: join(folder, 'kp2pcm.cjs'),
-  // npm links this file as the command, so it needs a shebang line.
+  // npm installs kp2pcm.cjs as the `kp2pcm` command, so the file needs a shebang line.
   banner: { js: '#!/usr/bin/env node' },
 });
 chmodSync(join(folder, 'kp2pcm.cjs'), 0o755);
 await writeCodeCache();
 
 /**
- * Escapes the non-ASCII characters that esbuild leaves in regular expressions. src/cli/load-program.ts reads the file
- * as Latin-1.
+ * Escapes the non-ASCII characters that esbuild leaves in the regular expressions of a bundle. The bundle must be pure
+ * ASCII, because src/cli/load-program.ts reads it as Latin-1.
  */
 function escapeToAscii(path) {
   const text = readFileSync(path, 'utf8');

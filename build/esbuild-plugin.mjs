@@ -2,7 +2,8 @@ import { dirname, resolve } from 'node:path';
 import { checksumModule, templateModule, textModule } from './precompile.mjs';
 
 /**
- * Returns the esbuild plugin that imports templates, and imports the text of any file with Vite's syntax `FILE?raw`.
+ * Returns the esbuild plugin that lets the sources import Handlebars templates. The plugin also supports Vite's syntax
+ * `FILE?raw`, which imports the text of any file.
  */
 export function templatesForEsbuild() {
   return {

@@ -8,7 +8,7 @@ declare module '*.hbs' {
   export default template;
 }
 
-/** The checksum of the script code, computed by build/precompile.mjs. */
+/** Importing a .checksum file gives the checksum of all files in templates/. build/precompile.mjs computes it. */
 declare module '*.checksum' {
   const checksum: string;
   export default checksum;
@@ -18,13 +18,13 @@ declare module '*/precompile.mjs' {
   export function computeScriptCodeChecksum(directory: string): string;
 }
 
-/** The unchanged text of a file. */
+/** An import of `FILE?raw` gives the unchanged text of the file. */
 declare module '*?raw' {
   const text: string;
   export default text;
 }
 
-/** The runtime part of Handlebars. The package's own declaration for it is empty. */
+/** Declares the types of the Handlebars runtime, because the package ships an empty type declaration for it. */
 declare module 'handlebars/runtime.js' {
   import Handlebars from 'handlebars';
   export default Handlebars;

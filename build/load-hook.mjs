@@ -4,7 +4,7 @@ import { checksumModule, templateModule, textModule } from './precompile.mjs';
 
 const modulesByExtension = { '.hbs': templateModule, '.checksum': checksumModule };
 
-/** Node's module hook for templates and `?raw`; see register.mjs. */
+/** The module hook with which Node can import templates, .checksum files and `FILE?raw`. register.mjs installs it. */
 export async function load(url, context, nextLoad) {
   const { pathname, search } = new URL(url);
   const moduleOf = search === '?raw' ? textModule : modulesByExtension[extname(pathname)];

@@ -44,8 +44,7 @@ export function templateModule(path) {
 const notScriptCode = /(?:^|\/)(?:\.|__pycache__\/)|(?:~|\.orig|\.rej)$/;
 
 /**
- * Returns twelve hexadecimal digits that cover the names and contents of all script parts, templates and agents.
- *
+ * Returns a checksum of twelve hexadecimal digits over the names and contents of all files in templates/.
  * @param {string} directory
  * @returns {string}
  */
@@ -60,8 +59,8 @@ export function computeScriptCodeChecksum(directory) {
 }
 
 /**
- * Returns the ES module that stands for script-code.checksum. The build computes the checksum, so a run spends no time on it.
- *
+ * Returns the ES module for an import of script-code.checksum. The module exports the checksum of templates/, which is
+ * computed during the build to save time at run time.
  * @param {string} path
  * @returns {string}
  */

@@ -1,11 +1,11 @@
 import { checksumModule, templateModule } from './precompile.mjs';
 
-/** Lets tests import templates. Vite itself knows `?raw`. */
+/** Returns the Vite plugin that lets tests import Handlebars templates. Vite supports `FILE?raw` without a plugin. */
 export function templatesForVite() {
   return {
     name: 'kp2pcm-templates',
     enforce: 'pre',
-    // The checksum depends on other files than its own, so Vitest's cache on disk must not keep it.
+    // Vitest must not cache a .checksum module on disk, because its value changes with the files in templates/.
     configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
       defineCacheKey(({ id }) => (id.endsWith('.checksum') ? false : undefined));
     },

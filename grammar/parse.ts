@@ -103,7 +103,7 @@ function spanOf(token: IToken, logical: LogicalText): Span {
   return sourceSpanOf(line, start, start + length);
 }
 
-/** Returns the zero-based index of the logical line on which the first token starts. */
+/** Returns the zero-based number of the line in the parser's input on which the first of the tokens starts. */
 function lineIndexOf([token]: readonly IToken[]): number {
   return (token?.startLine ?? 1) - 1;
 }
@@ -116,8 +116,8 @@ function getChildTokens(node: CstNode, name: string): IToken[] {
   return (node.children[name] ?? []) as IToken[];
 }
 
-// The lexer reads the logical text, which has no comments and has one directive, entry or brace per line. Keywords are
-// ordinary words for the lexer, and are looked up in tables later.
+// The lexer reads the preprocessed keepalived.conf, which has no comments and has one directive, list entry or brace
+// per line. The lexer treats keywords as ordinary words. They are looked up in the keyword tables later.
 
 const LineEnd = createToken({ name: 'LineEnd', pattern: /\n/, start_chars_hint: ['\n'] });
 
@@ -130,7 +130,7 @@ const Blank = createToken({
   line_breaks: false,
 });
 
-// In the logical text a brace is alone on its line.
+// The line reader has already put every brace on its own line, so a brace token includes the line feed.
 const LeftBrace = createToken({
   name: 'LeftBrace',
   pattern: /\{\n/,
@@ -144,9 +144,9 @@ const RightBrace = createToken({
   line_breaks: true,
 });
 
-// The pattern for words uses a negated character class, so Chevrotain cannot compute which characters may start a word.
-// Without a hint, the lexer is three times slower. Chevrotain groups start characters into buckets: one for each code
-// below 256, then one for every 255 codes. The hint needs only one character from each bucket.
+// The lexer is three times slower unless Chevrotain is told which characters can start a word. Chevrotain cannot derive
+// them from a negated character class. One character from each of Chevrotain's buckets is enough: there is a bucket for
+// each code below 256, and then one for every 255 codes.
 const asciiStarts = Array.from({ length: 256 }, (_, code) => code).filter(
   (code) => !' \t\f\v\r\n'.includes(String.fromCharCode(code)),
 );
@@ -166,8 +166,9 @@ const WordToken = createToken({
 const allTokens: TokenType[] = [LineEnd, Blank, LeftBrace, RightBrace, WordToken];
 
 /**
- * Parses the logical text. The grammar accepts every sequence of tokens, including extra and missing braces, so that
- * the rest of a broken file is still read. It has only three rules, because every rule adds to the start-up time.
+ * Parses the preprocessed keepalived.conf. The grammar accepts extra and missing braces and every other sequence of
+ * tokens, so that the rest of a broken file is still read. There are only three rules, because every rule adds to the
+ * start-up time.
  */
 export class KeepalivedParser extends CstParser {
   configuration = this.RULE('configuration', () => {
@@ -214,9 +215,12 @@ export function createLexer(skipValidations: boolean): Lexer {
 
 let shared: { readonly lexer: Lexer; readonly parser: KeepalivedParser } | undefined;
 
-/** Parses a logical text into a syntax tree. Unbalanced braces and quotes produce diagnostics, not exceptions. */
+/**
+ * Parses the preprocessed keepalived.conf into a syntax tree. Unbalanced braces and quotes produce diagnostics, not
+ * exceptions.
+ */
 export function parse(logical: LogicalText): Reported<ConfigurationAst> {
-  // The lexer and the parser are built on first use, because that takes milliseconds that --help can save.
+  // Building the lexer and the parser takes milliseconds. They are built on first use, so that --help stays fast.
   shared ??= { lexer: createLexer(true), parser: new KeepalivedParser(true) };
   const { lexer, parser } = shared;
   const { tokens, errors } = lexer.tokenize(logical.text);
@@ -292,8 +296,8 @@ function reportMissingClosingBrace({ before, open }: MissingClose): Diagnostic {
 }
 
 /**
- * Returns the keyword and name of a block. For other lines it returns only the keyword, because the value may be a
- * password.
+ * Names a directive in a message. A block is named by its keyword and name, such as `vrrp_instance VI_1`. Any other
+ * line is named only by its keyword, because the value may be a password.
  */
 function describeDirective({ words: [keyword, name], block }: Directive): string {
   return block && name ? `${keyword.value} ${name.value}` : keyword.value;

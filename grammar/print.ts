@@ -29,16 +29,20 @@ export function joinWordsIntoLine(words: readonly Word[]): string {
     .join(' ');
 }
 
-/** Matches a first word that the line reader would treat as a condition, sequence, definition or include. */
+/** Matches a first word that makes Keepalived read a line as an `@id` condition, a loop, a definition or an include. */
 const lineReaderWordPattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?$)/;
 
 /**
- * Matches a line that the line reader would treat as a condition, sequence, definition or include. For example, a
- * second `@id` on a line is an ordinary word, but it would become a condition if it were printed first.
+ * Matches a line that Keepalived would read as an `@id` condition, a loop, a `$NAME=` definition or an include. Such a
+ * line cannot be printed. For example, `@a @b x` leaves the ordinary words `@b x`, which would be read back as a
+ * condition.
  */
 const lineReaderLinePattern = /^(?:@|~(?:SEQ|LST)|\$\w+=|include[rmwba]?(?:\s|$))/;
 
-/** @param escapes - True if Keepalived strips comments only once in this block, so `\#` and `\!` survive. */
+/**
+ * Prints one statement and its block as lines of keepalived.conf.
+ * @param escapes - True if `\#` and `\!` can be used in this block, because Keepalived strips its comments only once.
+ */
 function printStatement(statement: Statement, indent: string, escapes: boolean): string[] {
   if (statement.kind === 'stray-close') return ['}'];
   const head = statement.kind === 'directive' ? printDirectiveHead(statement, escapes) : ['{'];
@@ -55,7 +59,7 @@ function printDirectiveHead({ text, block }: Directive, escapes: boolean): strin
   return needsBraceOnOwnLine(text) ? [line, '{'] : [`${line} {`];
 }
 
-/** Escapes each unquoted `#` and `!` in a line with a backslash, which the line reader removes again. */
+/** Escapes each unquoted `#` and `!` in a line with a backslash, so that Keepalived does not read it as a comment. */
 function escapeCommentSigns(text: string, escapes: boolean): string {
   if (/[ \t]\\$|\r$|\0/.test(text) || lineReaderLinePattern.test(text))
     throw new RangeError(`this text cannot be written as a line of keepalived.conf: ${text}`);
@@ -66,7 +70,7 @@ function escapeCommentSigns(text: string, escapes: boolean): string {
   });
 }
 
-/** Matches comment signs. It also matches escapes and quoted strings, so that signs inside them are skipped. */
+/** Matches `#` and `!`. Backslash escapes and quoted strings are matched as a whole, to skip any `#` or `!` in them. */
 const commentSigns = /\\.?|"(?:\\.|[^"\\])*"?|[#!]/gs;
 
 /**

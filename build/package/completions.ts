@@ -2,7 +2,7 @@ import { series } from '../../grammar/source/release.ts';
 import { commandForms, commandNames, emitted, optionsOf } from '../../src/cli/parse-arguments.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';
 
-/** The possible values of options that parse their value themselves, so that Commander does not know them. */
+/** The values to complete for options that have a custom parser. Commander has no list of choices for such options. */
 const ownWords: Readonly<Record<string, readonly string[]>> = {
   '--emit': Object.keys(emitted),
   '--keepalived': series,
@@ -24,11 +24,13 @@ function describeOption({ flags, meaning, takes }: ReturnType<typeof optionsOf>[
   const [, listed = '', value = ''] = /^(.*?)(?: <(.*)>)?$/.exec(flags) ?? [];
   const spelled = listed.split(', ');
   const words = typeof takes === 'object' ? takes : (ownWords[spelled.at(-1) ?? ''] ?? []);
-  // A completion menu has room for only the first part of the description.
+  // A completion menu has room for only the first part of an option's help text.
   return { names: spelled, meaning: meaning.replace(/(?:: [^:]*)? \(.*|; .*/, ''), value, words };
 }
 
-/** Returns shell code that finds the kp2pcm command in a command line. The default command is `translate`. */
+/**
+ * Returns shell code that finds the subcommand, such as `diff`, in the words typed so far. The default is `translate`.
+ */
 const findCommand = (line: string) => `local word command=translate
   for word in ${line}; do
     case $word in ${names.join(' | ')}) command=$word ;; esac

@@ -30,7 +30,9 @@ const overrides = `# Node is one program with its libraries, and is taken as it 
 kp2pcm: embedded-library
 `;
 
-/** Fills a directory with the files for /usr, taken from the unpacked npm package. */
+/**
+ * Fills a directory with the files that a Linux package installs under /usr. They come from the unpacked npm package.
+ */
 function fillUsr(usr: string, npmPackage: string, processor: Processor, scratch: string): void {
   const write = (path: string, text: string | Uint8Array) => {
     mkdirSync(dirname(join(usr, path)), { recursive: true });
@@ -71,7 +73,7 @@ Description: translate keepalived.conf into a Pacemaker migration
 `;
   mkdirSync(join(tree, 'DEBIAN'));
   writeFileSync(join(tree, 'DEBIAN/control'), control);
-  // The highest compression level would save a tenth of the size, but take twice as long.
+  // Use xz level 3. The highest level would make the .deb a tenth smaller, but take twice as long.
   const words = ['--root-owner-group', '-Zxz', '-z3', '--build', tree, packages];
   execFileSync('dpkg-deb', words, { env: { ...process.env, SOURCE_DATE_EPOCH: epoch }, stdio: 'pipe' });
 }

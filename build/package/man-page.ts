@@ -1,7 +1,7 @@
 import { commandNames, parseArguments } from '../../src/cli/parse-arguments.ts';
 import { version } from '../../src/version.ts';
 
-/** The man page of kp2pcm: what `--help` prints, of the program and then of each command. */
+/** Returns the man page of kp2pcm. It consists of the `--help` text of the program and of each subcommand. */
 export function manPage(): string {
   const commands = commandNames.filter((name) => name !== 'translate');
   return [
@@ -20,7 +20,7 @@ export function manPage(): string {
   ].join('\n');
 }
 
-/** Returns the help of a command. The options that it shares with the translation are replaced by a reference. */
+/** Returns the help of a subcommand. The Input and Cluster options are replaced by a reference to the main help. */
 function readCommandHelp(name: string): string {
   return helpOf(name).replace(/^Input:\n[\s\S]*/m, 'The Input and Cluster options above apply too.\n');
 }
@@ -35,7 +35,7 @@ function helpOf(...command: string[]): string {
   return parsed.text;
 }
 
-/** Lines of a help text in the language of man pages. */
+/** Converts a `--help` text into lines of roff, the markup language of man pages. */
 function formatHelp(help: string, heading: '.SH' | '.SS'): string[] {
   return help.split('\n').flatMap((line) => {
     const [, title] = /^(\S.*):$/.exec(line) ?? [];

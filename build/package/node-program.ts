@@ -7,7 +7,9 @@ export type Processor = 'x64' | 'arm64';
 
 /** The newest LTS release of Node that runs on a minimal Debian 11. Node 26 needs libatomic, which is missing there. */
 const nodeVersion = '24.23.0';
-/** The npm packages with Node's executables, and their SHA-512 sums. They are too large to be devDependencies. */
+/**
+ * The SHA-512 sums of the npm packages that contain Node's executable. The packages are too large for devDependencies.
+ */
 const nodes = {
   x64: 'BNunewhA+DHFQc/rmP+ZPwut5kK7Pqq+z7j/TOA9jaWQSC6IKsI0UTlHQ7IQd6pPPaV0yM7GktjlU+SQ2R3dLg==',
   arm64: 'euCt+PpVaiZapyRTTZ7ehk/ZXW87OXFwa+Of9vUYGZd2gln5Pk2mm71ZSAi3kSEvXcHS2LA7GlwVhe4Z8k4VPA==',
@@ -34,11 +36,10 @@ function fetchPackage(folder: string, name: string, version: string, sum: string
 }
 
 /**
- * Writes one executable of Node, the program and the page, for Linux.
- *
- * @param dist the directory of the build, with program.cjs and the page
- * @param folder where the packages of npm are kept
- * @returns the licences of Node and of all that it holds
+ * Writes a single Linux executable that contains Node, kp2pcm and the browser page.
+ * @param dist the build directory, which contains program.cjs and kp2pcm.html
+ * @param folder the directory for downloaded npm packages
+ * @returns the licences of Node and of the libraries built into Node
  */
 export function writeExecutable(target: string, dist: string, processor: Processor, folder: string): string {
   const fetchNode = (of: Processor) => fetchPackage(folder, `node-linux-${of}`, nodeVersion, nodes[of]);
@@ -46,9 +47,9 @@ export function writeExecutable(target: string, dist: string, processor: Process
   const builder = join(fetchNode(own), 'bin/node');
   const node = fetchNode(processor);
   const run = (...words: string[]) => execFileSync(builder, words, { cwd: folder, stdio: 'pipe' });
-  // This file name is stored in the executable.
+  // Node stores the file name of the main script in the executable, so the name must not contain a local path.
   const main = 'kp2pcm.cjs';
-  // The build has wrapped the program in a function.
+  // program.cjs is a function expression that takes `require`, `module` and `exports`. The main script calls it.
   const program = readFileSync(join(dist, 'program.cjs'), 'utf8');
   const readPage = "() => require('node:sea').getAsset('kp2pcm.html', 'utf8')";
   const started = `const it = { exports: {} };\n${program}(require, it, it.exports);\nit.exports.start(${readPage});\n`;
@@ -58,13 +59,13 @@ export function writeExecutable(target: string, dist: string, processor: Process
     output: 'blob',
     assets: { 'kp2pcm.html': resolve(dist, 'kp2pcm.html') },
     disableExperimentalSEAWarning: true,
-    // The code cache saves a fifth of the run time, but works only on the processor type that made it.
+    // V8's code cache saves a fifth of the run time, but works only on the processor type on which it was built.
     useCodeCache: processor === own,
     // The executable ignores NODE_OPTIONS, which users set for other programs.
     execArgvExtension: 'none',
   };
   writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
-  // A fixed seed makes the code cache identical in every build.
+  // A fixed random seed makes V8's code cache identical in every build.
   run('--random-seed=1', '--experimental-sea-config', 'settings.json');
   writeFileSync(target, stripSymbols(readFileSync(join(node, 'bin/node'))), { mode: 0o755 });
   const inject = `require(process.argv[1]).inject(process.argv[2], 'NODE_SEA_BLOB', fs.readFileSync('blob'), {

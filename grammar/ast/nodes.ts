@@ -9,12 +9,17 @@ export interface Word {
   readonly span: Span;
 }
 
-/** One logical line, which is a keyword with its arguments or an entry of a list, and the block that follows it. */
+/**
+ * One line of keepalived.conf, together with the block in braces that follows it, if any. The line is either a keyword
+ * with its arguments or an entry of a list such as virtual_ipaddress.
+ */
 export interface Directive {
   readonly kind: 'directive';
   /** The words of the line. There is at least one: the keyword, or the first word of a list entry. */
   readonly words: readonly [Word, ...Word[]];
-  /** The line after comments are removed and definitions are expanded. Script commands are parsed from this text. */
+  /**
+   * The text of the line, without comments and with `$NAME` definitions expanded. Script commands are parsed from it.
+   */
   readonly text: string;
   /** The position of a quote that is never closed. Keepalived drops the rest of the line from there. */
   readonly unterminatedQuote?: Span;
@@ -43,9 +48,9 @@ export interface ConfigurationAst {
 }
 
 /**
- * Returns a copy of the statements in which `change` has been applied to every directive. `change` receives a directive
- * and a context value from the surrounding block. It returns the new directive and the context value for the
- * directive's own block.
+ * Returns a copy of a syntax tree in which the callback `change` has transformed every directive. The callback can pass
+ * a context value down the tree: it receives the value of the surrounding block, and returns the new directive and the
+ * value for the block below.
  */
 export function mapDirectives<Around>(
   statements: readonly Statement[],
@@ -65,9 +70,9 @@ export function mapDirectives<Around>(
 /** Describes a place where a closing brace is missing before a line. */
 export interface MissingClose {
   readonly before: Directive;
-  /** The blocks that should have been closed before the line, innermost first. */
+  /** The blocks that should have been closed where the closing brace is missing, innermost first. */
   readonly open: readonly Directive[];
-  /** The block in which the line belongs. It is absent if the line belongs at the top level. */
+  /** The block that should contain the line after the missing brace. Absent if that line belongs at the top level. */
   readonly owner?: Directive;
 }
 
@@ -108,9 +113,9 @@ export function findMissingClosingBraces(statements: readonly Statement[]): read
 }
 
 /**
- * Finds the top-level block that was closed too early, given the index of an unmatched closing brace. The function
- * searches backwards from the brace, past the lines that are invalid at the top level. It returns the block before
- * those lines if their first keyword is valid in that block.
+ * Given the index of an unmatched closing brace, finds the top-level block that an earlier brace closed by mistake.
+ * Such a block is followed by lines that are invalid at the top level, and the first of these lines would be valid
+ * inside the block.
  */
 export function findBlockClosedTooEarly(
   statements: readonly Statement[],

@@ -2,7 +2,7 @@ import { type EntryKind, parseNamedCells, splitAtFirst, splitTableRows } from '.
 
 /** An option word of a list entry, such as `dev` in an entry of virtual_ipaddress. */
 export interface EntryToken {
-  /** All spellings of the option. */
+  /** All spellings of an option in a list entry, such as `dev` and `oif` in a route. */
   readonly words: readonly string[];
   /** The syntax of the option and its argument, in the style of a manual page: `dev|oif <IFNAME>`. */
   readonly shape: string;
@@ -13,10 +13,10 @@ export interface EntryToken {
 
 /** The syntax of one entry in a list block, such as virtual_ipaddress or virtual_routes. */
 export interface EntryShape {
-  /** The syntax of the whole entry, in the style of a manual page. */
+  /** The syntax of a whole list entry, in the style of a manual page: `<ADDR>[/<PREFIX>] [OPTION]...`. */
   readonly form: string;
   readonly tokens: readonly EntryToken[];
-  /** Describes how Keepalived treats a word that is not one of the options. */
+  /** Describes how Keepalived treats a word in a list entry, such as a route, that is not a valid option. */
   readonly unknownWord: string;
   readonly notes?: string;
 }
@@ -34,7 +34,7 @@ function parseOptionTable([text = '']: TemplateStringsArray): readonly EntryToke
 export const routeTypes =
   'unicast local broadcast anycast multicast blackhole unreachable prohibit throw nat xresolve'.split(' ');
 
-/** The syntax of each kind of list entry. */
+/** The syntax of the entries in each kind of list block: addresses, routes, rules, track_* lists and others. */
 export const entryShapes: Readonly<Record<EntryKind, EntryShape>> = {
   address: {
     form: '<ADDR>[/<PREFIX>] [OPTION]...',
@@ -208,7 +208,9 @@ IOCTL: read the link state from the interface flags
   },
 };
 
-/** Returns the option that has `word` as one of its spellings, or undefined if the entry has no such option. */
+/**
+ * Looks up an option of a list entry, such as `dev` in a route, by any of its spellings. Returns undefined if unknown.
+ */
 export function findToken(shape: EntryShape, word: string): EntryToken | undefined {
   return shape.tokens.find(({ words }) => words.includes(word));
 }
@@ -217,9 +219,9 @@ const scriptWeights = { min: -253, max: 253, taken: 254 };
 const fileWeights = { min: -254, max: 254, taken: 254 };
 
 /**
- * The valid weights for each kind of track entry. Keepalived accepts numbers from `-taken` to `taken`, and uses the
- * nearest weight between `min` and `max`. For any other number, it keeps the entry and uses the weight from the
- * object's definition (measured with 2.2.7 and 2.4.3).
+ * The valid weights in track_script, track_file and the other track_* lists (measured with 2.2.7 and 2.4.3). Keepalived
+ * accepts a number from `-taken` to `taken`, and clamps it to the range from `min` to `max`. For any other number,
+ * Keepalived uses the weight from the block that defines the check, such as vrrp_script.
  */
 export const trackWeights = {
   track_interface: scriptWeights,

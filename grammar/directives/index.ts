@@ -37,8 +37,8 @@ export function isSupportedByRelease(
 }
 
 /**
- * Returns the release that a `since` value names. Returns undefined if the value is only a bound, such as `<=1.2.1` or
- * `>2.4.3`.
+ * Returns the first Keepalived release that supports a keyword, given the `since` field of the keyword table. Returns
+ * undefined if the field is only a bound, such as `<=1.2.1` or `>2.4.3`.
  */
 export function firstReleaseOf(since: string | undefined): Release | undefined {
   return since === undefined || /^[<>]/.test(since) ? undefined : (since as Release);
@@ -90,9 +90,9 @@ const namesByBlock: readonly (readonly [string, string])[] = [
 ];
 
 /**
- * Returns the keyword that this block and release use for a feature that is called `word` in another block or release.
- * Returns undefined if there is none. `hasWords` is true if the line has arguments. That distinguishes the definition
- * of a check from the list that tracks it.
+ * For a keyword that is invalid here, returns the keyword that has the same purpose in this block and release, or
+ * undefined. For example, `vrrp_script` inside an instance gives `track_script`.
+ * @param hasWords true if the line has arguments, as in `vrrp_script NAME`. A track_* list has none.
  */
 export function findEquivalentKeyword(
   word: string,

@@ -39,7 +39,7 @@ export const argumentTypes = [
  */
 export type Body = 'block' | 'entries' | 'words' | 'nothing';
 
-/** The kinds of list entries. `entries.ts` defines the syntax of each kind. */
+/** The kinds of entries in list blocks such as virtual_ipaddress. `entries.ts` defines the syntax of each kind. */
 export type EntryKind =
   | 'address'
   | 'route'
@@ -64,14 +64,14 @@ export interface DirectiveSpec {
   /** The syntax of the arguments, in the style of a manual page: `<UINT>`, `[BOOL]`. */
   readonly args?: string;
   /**
-   * Keepalived exits if the keyword has fewer arguments than this. The number can be 0 although `args` shows a required
-   * argument. Keepalived then logs the missing argument, ignores the line and keeps running (measured with 2.2.7).
+   * The minimum number of arguments. Keepalived exits if the keyword has fewer. The minimum is 0 for a required
+   * argument if Keepalived only logs its absence and ignores the line (measured with 2.2.7).
    */
   readonly minArgs: number;
   readonly default?: string;
-  /** The lowest number that Keepalived accepts and, if there is one, the highest. The unit is that of `type`. */
+  /** The lowest and, optionally, the highest value of a numeric keyword, in the unit of its argument type. */
   readonly limits?: readonly [low: number, high?: number];
-  /** A description of any limits on the value that `limits` cannot express. */
+  /** A description of any limits on a keyword's value that are not a numeric range, such as `at most 15 characters`. */
   readonly range?: string;
   readonly repeat: Repeat;
   /**

@@ -30,8 +30,10 @@ log_all_failures | bool | 2.0.11 | Log each failure, not only the last retry.
 `;
 
 /**
- * Returns the connection and timing keywords for a health check that got some of them in other releases than most
- * checks did. `releases` lists the keywords that each release added. `since` is the release for all other keywords.
+ * Returns the connection and timing keywords of one kind of LVS health check, each with the Keepalived release that
+ * added it to this kind of check.
+ * @param releases maps a release to the keywords that it added, where this differs from most other checks
+ * @param since the release that added all remaining keywords
  */
 function buildCheckerKeywords(releases: Readonly<Record<string, string>>, since?: string): DirectiveTable {
   const own = Object.entries(releases);
@@ -114,7 +116,7 @@ regex_stack <START> <MAX> | uints | 2.0.7 | Stack of the regex JIT compiler. | m
   | default: the default of PCRE2
 `;
 
-/** The keywords that HTTP_GET and SSL_GET share. These two checks had delay_before_retry before most others. */
+/** The keywords that HTTP_GET and SSL_GET share. Both supported delay_before_retry earlier than most other checks. */
 const httpKeywords = parseKeywordTable`
 ${buildCheckerKeywords({ '<=1.2.1': 'delay_before_retry' })}
 nb_get_retry <UINT> | uint | <=1.2.1 | Old spelling of retry. | deprecated | aliasOf: retry

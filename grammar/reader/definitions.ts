@@ -14,18 +14,18 @@ import {
 interface DefinitionScope {
   /** The lines of each `$NAME=` definition, by name. Only a multi-line definition has more than one line. */
   readonly definitions: ReadonlyMap<string, readonly string[]>;
-  /** The release of Keepalived, which decides which built-in definitions exist. */
+  /** The release of Keepalived, which decides which built-in definitions, such as `${_PWD}`, exist. */
   readonly release: Release;
   /** The node's config-id, the value of `${_INSTANCE}`. */
   readonly configId: string;
-  /** The value of `${_PWD}`. */
+  /** The directory of the current configuration file on the node, which is the value of `${_PWD}`. */
   readonly directory: string;
 }
 
 interface Substituted {
-  /** The line with all single-line definitions expanded. */
+  /** The line after each single-line `$NAME` definition has been replaced by its value. */
   readonly line: MappedText;
-  /** The remaining lines of a multi-line definition that is used at the end of the line. They are read next. */
+  /** If the line ends with a multi-line `$NAME` definition, these are the further lines of that definition. */
   readonly following: readonly MappedText[];
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -43,8 +43,8 @@ export function parseDefinition(line: string): { name: string; value: string } |
 }
 
 /**
- * Expands the definitions that a line uses, and repeats this until none is left, as Keepalived does. Undefined names
- * stay unchanged.
+ * Replaces each `$NAME` and `${NAME}` in a line by its value, including names inside those values, as Keepalived does.
+ * Undefined names stay unchanged.
  */
 export function expandDefinitions(line: MappedText, scope: DefinitionScope): Substituted {
   const diagnostics: Diagnostic[] = [];
@@ -90,7 +90,7 @@ export function expandDefinitions(line: MappedText, scope: DefinitionScope): Sub
   return { line: current, following: [], diagnostics };
 }
 
-/** The built-in definitions. Each has the release that introduced it and a function that computes its value. */
+/** Keepalived's built-in definitions, such as `${_PWD}`, each with its first release and a function for its value. */
 const standardNames: Readonly<
   Record<string, [Release, (scope: DefinitionScope, parameters: string) => string]>
 > = {
@@ -134,7 +134,7 @@ function resolveDefinition(
   return [value];
 }
 
-/** Returns an error if a definition that the line uses refers to itself, and undefined otherwise. */
+/** Returns an error if the line uses a `$NAME` definition that refers to itself, and undefined otherwise. */
 export function reportSelfReference(
   line: string,
   definitions: DefinitionScope['definitions'],
@@ -238,7 +238,7 @@ function expandNumberSequence(parameters: string, hexadecimal: boolean): Round[]
   if (hexadecimal && (start < 0 || end < 0)) return '~SEQx accepts no negative numbers';
   const rounds: Round[] = [];
   for (let value = start; step > 0 ? value <= end : value >= end; value += step) {
-    // The reader refuses a longer sequence anyway, so more rounds are not needed.
+    // Stop generating values here, because kp2pcm rejects a `~SEQ` loop of this length anyway.
     if (rounds.length > limits.expandedLines) break;
     rounds.push([{ name, value: hexadecimal ? value.toString(16) : String(value) }]);
   }
@@ -259,7 +259,10 @@ function expandValueList(parameters: string): Round[] | string {
   return rounds;
 }
 
-/** Splits a list at the commas outside braces. Items may be empty. Returns undefined if a brace is misplaced. */
+/**
+ * Splits the parameters of `~LST` at the commas outside braces. Items may be empty. Returns undefined if a brace is
+ * misplaced.
+ */
 function splitListItems(parameters: string): string[] | undefined {
   const items: string[] = [];
   let rest = parameters;
@@ -288,7 +291,10 @@ function parseInteger(text: string): number | undefined {
   return match[1] === '-' ? -value : value;
 }
 
-/** Limits brace expansion, because each `{a,b}` doubles the number of results. Real patterns stay far below it. */
+/**
+ * The maximum number of paths that the braces in an include pattern may expand to. Each `{a,b}` doubles the number, but
+ * real patterns stay far below the limit.
+ */
 const bracesLimit = 1024;
 
 /** Expands `a{b,c}d` to `abd` and `acd`. Unmatched braces are literal characters, as in glibc. */

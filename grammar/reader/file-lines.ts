@@ -13,10 +13,10 @@ import {
 } from './logical-text.ts';
 
 /**
- * Removes the comment and the surrounding whitespace from a line, like Keepalived's `decomment`. `#` and `!` start a
- * comment anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
- * Since 2.0, `\#` and `\!` are unescaped and kept, and a backslash at the end of the line is kept. Up to 2.3, that
- * backslash is kept even at the end of a comment.
+ * Removes the comment and the surrounding whitespace from a line, as Keepalived does. `#` and `!` start a comment
+ * anywhere outside double quotes. If a comment starts inside a word, the result includes a warning.
+ * Since Keepalived 2.0, `\#` and `\!` stand for the literal characters, and a backslash at the end of the line is kept.
+ * Up to 2.3, that backslash is kept even at the end of a comment.
  * Measured with 1.2.19, 1.2.24, 1.3.9, 2.0.19, 2.1.5, 2.2.7, 2.3.4 and a build of 2.4.3.
  */
 export function stripComment(line: MappedText, release: Release) {
@@ -79,7 +79,7 @@ function trimBlanks(line: MappedText): MappedText {
   return sliceMappedText(line, start, end);
 }
 
-/** Removes a comment as releases up to 1.2.19 do: it must start at the beginning of a word, even in quotes. */
+/** Removes a comment as Keepalived up to 1.2.19 does: `#` or `!` at the start of a word begins one, even in quotes. */
 function stripCommentInOldReleases(line: MappedText): MappedText {
   const comment = /(?:^|[ \t\f\v\r"])[#!]/.exec(line.text);
   return trimBlanks(comment ? sliceMappedText(line, 0, comment.index + comment[0].length - 1) : line);
@@ -89,11 +89,11 @@ const isBlank = (code: number) => code === 0x20 || code === 0x09;
 
 /** The result of splitting a line at a brace. */
 interface BracedLine {
-  /** The resulting lines of the logical text. Each block brace gets its own line, and some lines may be empty. */
+  /** The lines that result from the split. Each brace of a block gets its own line, and some lines may be empty. */
   readonly lines: readonly MappedText[];
-  /** The text after the brace, which the reader processes as a new line. */
+  /** The text after the first brace of a line. It is processed next, as a new line. */
   readonly rest?: MappedText;
-  /** Syntax in the line that this release does not support, and its position. */
+  /** Brace syntax in the line that the selected Keepalived release does not support, and its position. */
   readonly odd?: { readonly form: FormName; readonly at: MappedText };
 }
 
@@ -132,17 +132,21 @@ export function splitBracesInOldReleases(line: MappedText): BracedLine {
     const brace = sliceMappedText(line, text.length - 1);
     return { lines: [line, brace], odd: { form: 'gluedBrace', at: line } };
   }
-  // These releases read a } at the end of a line as an ordinary word. Quoting it makes our parser do the same.
+  // Keepalived before 1.4 reads a } at the end of a line as an ordinary word. The } is quoted, so that kp2pcm's parser
+  // does the same.
   if (!/(?:^|[ \t])\}$/.test(text)) return { lines: [line] };
   const at = sourceSpanOf(line, text.length - 1);
   const kept = concatMappedTexts([sliceMappedText(line, 0, text.length - 1), createExpandedText('"}"', at)]);
   return { lines: [kept], odd: { form: 'closingBrace', at: line } };
 }
 
-/** Returns the lines of one file one by one, each with its position. */
+/** A cursor over a configuration file. It returns the lines one at a time, each with its source position. */
 export type FileCursor = ReturnType<typeof createLineCursor>;
 
-/** Creates a cursor that splits a file into lines as Keepalived does: at line feeds, and when its buffer is full. */
+/**
+ * Creates a cursor over the lines of a file. As in Keepalived, a line ends at a line feed or when the line buffer is
+ * full.
+ */
 export function createLineCursor(name: string, content: FileContent & { kind: 'text' }, release: Release) {
   const { text } = content;
   const bytes = getLineBufferSize(release);
@@ -183,7 +187,7 @@ export function countCharactersThatFit(text: string, most: number): number {
   return text.length;
 }
 
-/** True if the release drops a line that fills its buffer or contains a NUL. Keepalived does so since 2.4. */
+/** True if the Keepalived release drops lines that are too long or contain a NUL byte. Releases since 2.4 do so. */
 export function dropsBadLines(release: Release): boolean {
   return isAtLeast(release, '2.4.0');
 }
@@ -236,7 +240,7 @@ const forms = {
 
 export type FormName = keyof typeof forms;
 
-/** True if the line reader of the release supports the syntax feature. */
+/** True if the Keepalived release supports a syntax feature, such as `@id` conditions or `~SEQ` loops. */
 export function supportsSyntax(release: Release, form: FormName): boolean {
   return isAtLeast(release, forms[form].since);
 }

@@ -60,8 +60,8 @@ function spanAtOffset(file: string, text: string, offset: number): Span {
 }
 
 /**
- * Reports bytes that are not UTF-8. In a comment they are harmless and get a note. In a value they get a warning,
- * because the generated scripts are UTF-8 and would contain different bytes.
+ * Reports bytes that are not valid UTF-8. Such bytes in a comment are harmless and produce a note. In a value they
+ * produce a warning, because the generated scripts are UTF-8 and would contain different bytes.
  */
 function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: Text): Diagnostic {
   const inValue = foreignAt.find(

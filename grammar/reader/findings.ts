@@ -1,6 +1,6 @@
 import { codesOf, defineFindings } from '../source/diagnostic.ts';
 
-/** The messages of the line reader, which runs before any keyword is interpreted. */
+/** The messages about reading files and about includes, `$NAME` definitions, loops and comments. */
 export const readerFindings = defineFindings({
   unreadableFile: `KP001 error: the configuration file cannot be read
     The main file is missing, is a directory, is not text, has no read permission, or is too large to be a configuration. Keepalived would not start with this file either. Give the path of a keepalived.conf.`,

@@ -48,7 +48,10 @@ function joinPath(directory: string, name: string): string {
   return `${directory}/${name}`;
 }
 
-/** Returns a predicate that matches file names against a path segment, or the plain name if it has no wildcard. */
+/**
+ * Returns a predicate that tests file names against one segment of a glob pattern. A segment without a wildcard is
+ * returned as a plain string instead.
+ */
 function createSegmentMatcher(segment: string): string | ((name: string) => boolean) {
   if (!/[*?[]/.test(segment)) return segment.replace(/\\(.)/g, '$1');
   const pattern = globToRegExp(segment);
@@ -72,7 +75,8 @@ function globToRegExp(segment: string): RegExp {
   }
   const [first = '', ...others] = parts;
   const last = others.length > 0 ? `.*${others.pop()}` : '';
-  // The lookahead commits to the first match after each star. That avoids slow backtracking with many stars.
+  // A lookahead makes each `*` of the glob match as little as possible and never retry. Otherwise a pattern with many
+  // stars would backtrack for a very long time.
   const between = others.map((part, index) => `(?=(.*?${part}))\\${index + 1}`).join('');
   return new RegExp(`^${first}${between}${last}$`, 'su');
 }

@@ -33,7 +33,10 @@ function describeUnreadableFile({ kind, mode, form, link }: Unread): string {
   return mode === undefined ? reasons[kind] : `${reasons[kind]}: its mode is ${mode}`;
 }
 
-/** Returns advice on how to get a readable copy of a file, or undefined if Keepalived cannot read it either. */
+/**
+ * Returns advice on how to get a readable copy of a file that kp2pcm cannot read. Returns undefined if Keepalived could
+ * not read the file either.
+ */
 function suggestRemedy({ kind, form, link }: Unread): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
@@ -51,7 +54,9 @@ function isLargeNonConfigurationFile(text: string): boolean {
   );
 }
 
-/** Opens the main configuration file of a node. If the file is not usable, returns an error and no cursor. */
+/**
+ * Opens the main keepalived.conf of a node and returns a cursor over its lines, or an error if the file is unusable.
+ */
 export function openMainFile(
   path: string,
   files: FileTree,
@@ -87,9 +92,9 @@ export interface ReadRequest {
   /** The name of the node, which is compared with the id in `@id` conditions. */
   readonly configId: string;
   readonly files: FileTree;
-  /** The release of Keepalived whose line reader is imitated. The default is 2.2. */
+  /** The Keepalived release whose way of reading files kp2pcm imitates. The default is 2.2. */
   readonly release?: Release;
-  /** How absolute include paths are resolved. If this is absent, they are passed to the file tree unchanged. */
+  /** How absolute include paths are resolved. If this setting is absent, such paths are opened exactly as written. */
   readonly absoluteIncludes?: AbsoluteIncludes;
 }
 
@@ -172,9 +177,12 @@ function classifyGlobFailure(
 }
 
 /**
- * True if this problem makes Keepalived exit, given the variant of include. An unreadable file is fatal for all strict
- * variants. A missing file is fatal for includem and includew, a pattern without matches for includew, and a missing
- * alternative in braces for includeb. Every problem is fatal for includea.
+ * True if a problem with an included file makes Keepalived exit. That depends on the include keyword:
+ * - includea: every problem
+ * - includer, includem, includew and includeb: an unreadable file
+ * - includem and includew: also a missing file
+ * - includew: also a pattern without matches
+ * - includeb: also a missing alternative in braces
  */
 function isFatalForInclude(keyword: string, kind: Unreadable | GlobFailure): boolean {
   const letters = { alternative: /[ba]$/, 'no-match': /[wa]$/, missing: /[mwa]$/ } as const;
@@ -243,7 +251,7 @@ function reportIncludeLoop(path: string, at: Span): Diagnostic {
   });
 }
 
-/** Returns the files that the given files include. Callers use it to tell included files from main files. */
+/** Returns the paths that the include lines of the given files match, so that those are not mistaken for main files. */
 export function includedFiles(files: FileTree, paths: readonly string[]): ReadonlySet<string> {
   const found = paths.flatMap((path) => {
     const content = files.read(path);
@@ -258,10 +266,10 @@ export function includedFiles(files: FileTree, paths: readonly string[]): Readon
 }
 
 /**
- * True if Keepalived's child processes read an included file twice when the include is not first on its line.
- * Since 2.2.0, the parent process writes all lines into a copy, which its children read. The parent leaves plain
- * include lines out of the copy. However, an include that follows a brace, an `@id`, a `~SEQ` or a definition stays in
- * the copy, followed by the lines of its file. A child therefore reads the file itself, and then the same lines again.
+ * True if this Keepalived release reads an included file twice when `include` is not the first word of its line, for
+ * example after a brace, an `@id`, a `~SEQ` or a definition.
+ * Since 2.2.0, Keepalived's parent process writes a temporary copy of the configuration for its child processes. The
+ * copy contains the included lines, and in this case also the include line, which the children process again.
  * Measured with 2.2.4, 2.2.7 and 2.2.8. Release 2.1.5 makes no copy and reads the file once.
  */
 export function readsInlineIncludeTwice(release: Release): boolean {
@@ -274,7 +282,8 @@ export function reportIncludeReadTwice(
   at: Span,
 ): Diagnostic | undefined {
   if (!isAtLeast(release, '2.2.0')) return undefined;
-  // A child process treats a # at the start of a line as an internal marker of the parent's copy, and crashes.
+  // Keepalived crashes if a file that it reads twice has a line that starts with #. Its child processes mistake such a
+  // line for an internal marker.
   const crashes = texts.some((text) => /^#/m.test(text));
   return report(readerFindings.includeReadTwice, {
     summary: 'an include that is not first on its line is read twice',
@@ -292,8 +301,8 @@ function describeDoubleReading(release: Release): string {
 }
 
 /**
- * True if Keepalived finishes all rounds of a `~SEQ` before it reads the files that they include. It does so since 2.1,
- * and then reads the last file first.
+ * True if the Keepalived release first finishes a `~SEQ` loop and only then reads the files that the loop includes.
+ * Releases since 2.1 do so, and read those files in reverse order.
  */
 export function defersIncludesUntilLoopEnds(release: Release): boolean {
   return isAtLeast(release, '2.1.0');

@@ -1,11 +1,12 @@
 import type { Span } from '../source/diagnostic.ts';
 
 /**
- * A part of a text and its position in the source file. In a verbatim run, each character has its own position. All
- * characters of an expanded definition point to the place where the definition is used.
+ * A piece of a line, with its position in the source file. If the piece was copied verbatim from the file, each
+ * character has its own position. If it is the value of a `$NAME` definition, all characters have the position of that
+ * `$NAME`.
  */
 interface Run {
-  /** The offset in the text at which the run starts. */
+  /** The offset in the line at which this piece of text starts. */
   readonly start: number;
   readonly place: Span;
   readonly verbatim: boolean;
@@ -17,13 +18,16 @@ export interface MappedText {
   readonly runs: readonly Run[];
 }
 
-/** Creates a mapped text for characters that appear unchanged in a file, starting at `line` and `column`. */
+/** Creates a text with source positions from characters that appear unchanged in a file at `line` and `column`. */
 export function createVerbatimText(text: string, file: string, line: number, column: number): MappedText {
   const place = { file, line, column, endLine: line, endColumn: column + text.length };
   return { text, runs: [{ start: 0, place, verbatim: true }] };
 }
 
-/** Creates a mapped text for generated characters, such as an expanded definition. They all point to `place`. */
+/**
+ * Creates a text with source positions from generated characters, such as the value of a `$NAME` definition. All
+ * characters get the same source position.
+ */
 export function createExpandedText(text: string, place: Span): MappedText {
   return { text, runs: [{ start: 0, place, verbatim: false }] };
 }
@@ -31,7 +35,7 @@ export function createExpandedText(text: string, place: Span): MappedText {
 export function sliceMappedText(mapped: MappedText, from: number, to = mapped.text.length): MappedText {
   if (from === 0 && to === mapped.text.length) return mapped;
   const [only] = mapped.runs;
-  // Nearly every line consists of a single run, so this case avoids the loop below.
+  // Fast path: nearly every line is one unchanged piece of a file, so no loop over its pieces is needed.
   if (only && mapped.runs.length === 1) {
     const place = advanceRunStart(only, from);
     return { text: mapped.text.slice(from, to), runs: [{ start: 0, place, verbatim: only.verbatim }] };
@@ -62,7 +66,7 @@ export function concatMappedTexts(parts: readonly MappedText[]): MappedText {
   return { text, runs };
 }
 
-/** Returns the source position of a mapped text, or of its characters from `from` to `to`. */
+/** Returns the range in the source file from which a line, or its characters from `from` to `to`, came. */
 export function sourceSpanOf(mapped: MappedText, from = 0, to = mapped.text.length): Span {
   const [run] = mapped.runs;
   if (mapped.runs.length === 1 && run?.verbatim) {
@@ -72,7 +76,7 @@ export function sourceSpanOf(mapped: MappedText, from = 0, to = mapped.text.leng
   }
   const first = sourceSpanAtOffset(mapped, from, false);
   const last = sourceSpanAtOffset(mapped, Math.max(from, to - 1), true);
-  // If a definition makes the range end in another file or before its start, only the start position is used.
+  // After `$NAME` substitution, a range can end in another file or before its start. Only the start is used then.
   if (first.file !== last.file || last.endLine < first.line) return first;
   return { ...first, endLine: last.endLine, endColumn: Math.max(last.endColumn, first.column) };
 }
@@ -96,17 +100,17 @@ function advanceRunStart(run: Run, characters: number): Span {
 }
 
 /**
- * The output of Keepalived's line reader. Includes are read, conditions are applied, and definitions are expanded.
- * Comments and blank lines are removed, and every `{` and `}` outside quotes is on its own line.
+ * A keepalived.conf after preprocessing, ready for the parser. Includes are read, `@id` conditions are applied, and
+ * `$NAME` definitions are expanded. Comments and blank lines are removed, and every unquoted brace is on its own line.
  */
 export interface LogicalText {
   /** All lines as one string, with a line feed after each line. */
   readonly text: string;
-  /** The same lines as in `text`, each with its source positions. */
+  /** The preprocessed lines, each with the source positions of its characters. */
   readonly lines: readonly MappedText[];
 }
 
-/** An input line that the line reader consumes, such as a definition or include. The parser never receives it. */
+/** A line that preprocessing removes, such as a `$NAME=` definition or an include. The parser never receives it. */
 export interface ReaderLine {
   readonly kind: 'definition' | 'include' | 'condition' | 'sequence';
   /** A short label for the line, without any value: `$NAME`, `include conf.d/x.conf` or `@lb2`. */
@@ -116,23 +120,28 @@ export interface ReaderLine {
   readonly span: Span;
 }
 
-/** The size limits of the reader. They are far above any real configuration, but stop endless expansion quickly. */
+/**
+ * The size limits for reading a keepalived.conf. They are far above any real configuration, but quickly stop a loop,
+ * definition or include that expands endlessly.
+ */
 export const limits = {
-  /** Keepalived reads lines into a buffer of 1024 bytes. It treats the rest of a longer line as a new line. */
+  /**
+   * The longest line that fits into Keepalived's buffer of 1024 bytes. The rest of a longer line becomes a new line.
+   */
   lineBytes: 1022,
   /** A file is refused if this many characters at its beginning contain no keyword. */
   charactersWithoutKeyword: 1024 * 1024,
   nestedBlocks: 64,
   nestedIncludes: 32,
   includedFiles: 4096,
-  /** The maximum nesting depth of sequences and multi-line definitions. */
+  /** The maximum nesting depth of `~SEQ` and `~LST` loops and multi-line definitions. */
   nestedExpansions: 512,
-  /** The maximum number of substitutions in one line. Keepalived itself stops only when its buffer is full. */
+  /** The maximum number of `$NAME` substitutions in one line. Keepalived itself stops only when its buffer is full. */
   substitutionsPerLine: 512,
   expandedLineCharacters: 16_384,
   /**
-   * The maximum total of loop rounds and definition lines. These are counted separately from the output, because they
-   * may produce no output line. The limit is enough for 256 × 256 addresses.
+   * The maximum number of lines that loops and multi-line definitions may generate, including lines that never reach
+   * the parser. The limit is enough for 256 × 256 addresses.
    */
   expandedLines: 100_000,
   logicalLines: 800_000,

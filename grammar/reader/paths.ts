@@ -1,4 +1,4 @@
-// The file tree uses POSIX paths. These functions replace Node's path module, so the reader also runs in a browser.
+// These functions for POSIX paths replace Node's path module, so that keepalived.conf can also be read in a browser.
 
 export function directoryOf(path: string): string {
   const slash = path.lastIndexOf('/');
@@ -20,8 +20,8 @@ export function resolvePath(directory: string, path: string): string {
 }
 
 /**
- * Returns the value that `${_PWD}` has for a file on the production host. kp2pcm may read a copy from any directory, so
- * it assumes that the main file is in /etc/keepalived on the host.
+ * Returns the directory that a configuration file has on the node, which is the value of `${_PWD}`. kp2pcm reads a
+ * local copy of the files, and assumes that the node keeps the main file in /etc/keepalived.
  */
 export function resolveDirectoryOnHost(mainPath: string, path: string): string {
   const directory = directoryOf(path);

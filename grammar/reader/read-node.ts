@@ -45,7 +45,7 @@ import {
 } from './logical-text.ts';
 import { directoryOf, resolveDirectoryOnHost } from './paths.ts';
 
-/** The configuration of one node after it has passed through Keepalived's line reader. */
+/** The configuration of one node after includes, `@id` conditions, definitions and loops have been processed. */
 export interface NodeText {
   readonly logical: LogicalText;
   readonly readerLines: readonly ReaderLine[];
@@ -53,14 +53,18 @@ export interface NodeText {
   readonly sources: ReadonlyMap<string, string>;
 }
 
-/** A source of input lines: an open file, or a queue of pending lines that is read from its end. */
+/**
+ * A source of input lines: an open file, or a stack of pending lines, such as the lines that a `~SEQ` loop generates.
+ */
 type LineSource = OpenFile | { readonly queue: Queued[] };
 
 interface OpenFile {
   readonly cursor: FileCursor;
   /** The chain of includes that leads to this file, from the main file to this file itself. */
   readonly open: readonly string[];
-  /** True if Keepalived's child processes read this file directly, in addition to the parent's copy of its lines. */
+  /**
+   * True if this is the extra reading of an included file that Keepalived reads twice (see `readsInlineIncludeTwice`).
+   */
   readonly besideCopy: boolean;
 }
 
@@ -73,8 +77,8 @@ interface Queued {
 }
 
 /**
- * The top-level keywords that only Keepalived's parent process reads. Keepalived strips comments from their lines once,
- * and from all other lines twice.
+ * The top-level keywords that only Keepalived's parent process reads. Keepalived strips comments from these blocks only
+ * once, so `\#` and `\!` survive in them. All other lines are stripped twice.
  */
 export const readByParentOnly = new Set([
   'global_defs',
@@ -105,7 +109,7 @@ class LineReader {
   private readonly supplies: LineSource[] = [];
   /** The file from which the reader most recently took a line. */
   private file: OpenFile | undefined;
-  /** True if the current line starts with `include` in its file or in a multi-line definition, before any expansion. */
+  /** True if the current line already started with `include` before any `@id`, loop or `$NAME` in it was processed. */
   private includeAsItStood = false;
   private readonly said = new Set<string>();
   private recording: { readonly name: string; readonly lines: string[] } | undefined;
@@ -136,7 +140,10 @@ class LineReader {
     return { value, diagnostics: this.diagnostics };
   }
 
-  /** Adds files to the input. The first file is read next, or after the pending lines, depending on the release. */
+  /**
+   * Schedules opened files for reading. Before Keepalived 2.1, they are read at once. Later releases first finish the
+   * pending lines of a loop or multi-line definition.
+   */
   private pushFiles(cursors: readonly FileCursor[], besideCopy: boolean): void {
     const isReadLater = (supply: LineSource) => 'cursor' in supply && (besideCopy || !supply.besideCopy);
     for (const cursor of [...cursors].reverse()) {
@@ -187,8 +194,8 @@ class LineReader {
       return;
     }
     let current = line;
-    // The loop repeats only while substitution changes the line. Since 2.4, the result of a substitution is no longer
-    // checked for a condition, definition or sequence.
+    // Process the line again as long as `$NAME` substitution changes it. Since Keepalived 2.4, the substituted text is
+    // no longer checked for an `@id` condition, a definition or a loop.
     for (let round = 0; round < limits.nestedIncludes; round++) {
       if (round === 0 || !isAtLeast(this.release, '2.4.0')) {
         const conditional = this.applyCondition(current);
@@ -227,7 +234,10 @@ class LineReader {
     };
   }
 
-  /** Returns the most recently opened file. Keepalived changes into its directory even before it reads a line. */
+  /**
+   * Returns the name of the most recently opened file, even if no line of it has been read yet. Keepalived resolves
+   * relative includes from the directory of that file.
+   */
   private getCurrentFileName(): string {
     const file = this.supplies.findLast((supply) => 'cursor' in supply);
     return file?.cursor.name ?? this.request.path;
@@ -326,8 +336,8 @@ class LineReader {
   }
 
   /**
-   * True if Keepalived's child processes read these included files twice. They skip blocks such as global_defs, which
-   * only the parent process reads.
+   * True if Keepalived reads the files of an include line twice, which happens if `include` is not the first word of
+   * the line. It never happens in blocks that only Keepalived's parent process reads, such as global_defs.
    */
   private isReadTwice(cursors: readonly FileCursor[], at: Span): boolean {
     if (this.includeAsItStood || this.file?.besideCopy) return false;
@@ -344,7 +354,10 @@ class LineReader {
     this.said.add(diagnostic.code + key);
   }
 
-  /** Writes a line to the output up to its first brace, which gets its own line. The rest is queued as a new line. */
+  /**
+   * Passes the text before a line's first brace, and then the brace, to the parser as separate lines. The text after
+   * the brace is queued as a new input line.
+   */
   private emitLineAndBraces(line: MappedText): void {
     const cut = supportsSyntax(this.release, 'oneLineBlock')
       ? splitAtFirstBrace(line)
@@ -381,13 +394,16 @@ class LineReader {
       this.stopAtSizeLimit(line, `${limits.logicalCharacters} characters are read`, help);
   }
 
-  /** Counts expanded lines against the limits. This happens before they are read, because each may expand further. */
+  /**
+   * Counts the lines that a loop or multi-line definition generates, and stops reading if they exceed a limit. The
+   * lines are counted before they are processed, because each may generate further lines.
+   */
   private countExpandedLines(count: number, line: MappedText): void {
     this.expandedLines += count;
-    // Every line source that is not a file is a nested definition or sequence.
+    // Every source of lines that is not a file is a nested loop or multi-line definition.
     const isTooDeep = this.supplies.length - this.opened > limits.nestedExpansions;
     if (!isTooDeep && this.expandedLines <= limits.expandedLines) return;
-    // If a cycle has caused the growth, the cycle is the only error that is reported.
+    // If a self-referencing `$NAME` definition caused the excess of lines, report that instead of the size limit.
     const cycle = reportSelfReference(line.text, this.definitions, sourceSpanOf(line));
     if (cycle) this.stopWithError(cycle);
     this.stopAtSizeLimit(
@@ -402,7 +418,7 @@ class LineReader {
   private stopAtSizeLimit(line: MappedText, what: string, help: string): void {
     const summary = `the configuration becomes too large here: more than ${what}`;
     this.stopAtLine(readerFindings.expansionTooLarge, line, { summary, help });
-    // The partial output is meaningless and would take seconds to parse, so it is discarded.
+    // Discard the lines read so far. They are an incomplete configuration, and would take seconds to parse.
     this.output.length = 0;
   }
 

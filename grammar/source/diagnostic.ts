@@ -31,11 +31,11 @@ export function spanBetween(first: Span, last: Span): Span {
  */
 export type Severity = 'error' | 'warning' | 'note';
 
-/** A kind of message. Its code never changes its meaning, and is never reused for another message. */
+/** A kind of message, identified by a code such as KP107. A code never changes its meaning and is never reused. */
 export interface Finding {
   /**
-   * `KP` and three digits. The first digit is the stage: 0 for reading and parsing, 1 for a single node, 2 for the
-   * comparison of nodes, 3 for the mapping, and 4 for the command line.
+   * `KP` and three digits. The first digit is the stage: 0 for reading and parsing, 1 for checking a single node, 2 for
+   * comparing nodes, 3 for the mapping to Pacemaker, and 4 for the command line.
    */
   readonly code: string;
   readonly severity: Severity;
@@ -43,7 +43,7 @@ export interface Finding {
   readonly title: string;
   /** The text that `kp2pcm explain` prints: what Keepalived does, why it matters, and what to do. */
   readonly explanation: string;
-  /** True if the problem affects the existing Keepalived failover. MIGRATION.md lists such problems first. */
+  /** True if the problem already affects failover under Keepalived. MIGRATION.md lists such problems first. */
   readonly isOfToday?: true;
 }
 
@@ -88,13 +88,13 @@ export interface Diagnostic {
   readonly help?: string;
   /** The corrected text and its position. It is given only if the correction is certain. */
   readonly suggestion?: { readonly at: Span; readonly text: string };
-  /** True if this message describes a problem that affects the existing Keepalived failover. */
+  /** True if the message describes a problem that already affects failover under Keepalived, before any migration. */
   readonly isOfToday?: true;
-  /** True if the user does not have to act on the message. A translation does not print it on the terminal. */
+  /** True if the user does not have to act on the message. `kp2pcm FILES…` hides such messages on the terminal. */
   readonly isMinor?: true;
 }
 
-/** The result of a stage. It always has a value, even if the diagnostics include errors. */
+/** A result together with the messages that arose while computing it. The value is present even after errors. */
 export interface Reported<T> {
   readonly value: T;
   readonly diagnostics: readonly Diagnostic[];
@@ -104,8 +104,8 @@ export interface ReportDetails {
   readonly summary: string;
   readonly detail?: string | undefined;
   /**
-   * Describes how the cluster behaves after the migration. The default says that nothing changes. Setting it marks the
-   * message as a problem of the existing Keepalived failover.
+   * A sentence that says whether the problem remains after the migration. Giving one marks the problem as already
+   * affecting failover under Keepalived. The default sentence says that the migration changes nothing.
    */
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
@@ -116,7 +116,7 @@ export interface ReportDetails {
   readonly suggestion?: { readonly at: Span; readonly text: string | undefined } | undefined;
 }
 
-/** The `after` sentence for a problem that the migrated cluster still has. */
+/** The sentence that ends a message about a Keepalived problem that remains after the migration. */
 export const sameAfterMigration = 'The migration does not change this.';
 
 export function report(finding: Finding, details: ReportDetails): Diagnostic {
@@ -152,8 +152,9 @@ export function sortDiagnostics(diagnostics: readonly Diagnostic[]): Diagnostic[
 }
 
 /**
- * The maximum number of messages per stage and configuration. A file with more problems is not a real configuration,
- * and listing millions of messages would take minutes and gigabytes. Every directive still gets an outcome.
+ * The maximum number of messages that one stage, such as the parser, reports for one configuration. A file with more
+ * problems is not a real configuration, and listing millions of messages would take minutes and gigabytes. The limit
+ * does not apply to the list of directives and their outcomes.
  */
 export const findingsPerStage = 1000;
 

@@ -18,23 +18,24 @@ export type FileContent = (
     }
   | {
       readonly kind: Unreadable;
-      /** The permissions of a file that may not be read, in octal, such as `600`. */
+      /** The octal mode, such as `600`, of a file that kp2pcm has no permission to read. */
       readonly mode?: string;
       /** The format of a binary file, if it can be recognised from the content. */
       readonly form?: BinaryForm;
-      /** Advice on how to get a readable file, if there is any. */
+      /** Advice for the user on how to replace an unreadable file with a readable one. */
       readonly remedy?: string;
     }
 ) & {
   /**
-   * The target of a symbolic link that points outside the given files. The content then comes from the local machine.
+   * Set if the file is a symbolic link that points outside the files copied from the node. The value is the link's
+   * target. Any content then comes from the machine that runs kp2pcm, not from the node.
    */
   readonly link?: string;
 };
 
 /**
- * Gives the reader access to files without depending on Node or on a disk. Paths are POSIX paths, and are also the file
- * names that users see. Relative paths start at the common directory of all given files.
+ * Access to configuration files that depends neither on Node nor on a disk. Paths are POSIX paths, and are also the
+ * file names that users see. Relative paths start at the common directory of all input files.
  */
 export interface FileTree {
   read(path: string): FileContent;
@@ -42,13 +43,13 @@ export interface FileTree {
   match(pattern: string): readonly string[];
 }
 
-/** Decodes the bytes of a file as text. Occasional NUL bytes stay in the text, and the reader reports them. */
+/** Decodes the bytes of a file as text. A few NUL bytes are kept in the text, and `checkFileContent` reports them. */
 export function decodeText(bytes: Uint8Array): FileContent {
   const form = detectBinaryFormat(bytes);
   if (form === 'UTF-16') return decodeUtf16(bytes);
   if (form) return { kind: 'binary', form };
   if (isBinary(bytes)) return { kind: 'binary' };
-  // The byte order mark is kept, because Keepalived treats it as part of the first word and the reader warns about it.
+  // Keep a UTF-8 byte order mark. Keepalived treats it as part of the first word, and kp2pcm warns about that later.
   try {
     return { kind: 'text', text: utf8.decode(bytes), encoding: 'utf-8' };
   } catch {
@@ -59,9 +60,9 @@ export function decodeText(bytes: Uint8Array): FileContent {
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Decodes UTF-16 with a byte order mark, and converts Windows line endings. PowerShell produces such a file when it
- * saves a copy, although the original on the node is plain text. If somebody has appended ASCII lines to the file, they
- * would be decoded as Chinese characters, so the file is refused.
+ * Decodes UTF-16 with a byte order mark, and converts Windows line endings. PowerShell saves copies of plain text files
+ * in this form. A file with appended ASCII lines is refused, because those lines would be decoded as Chinese
+ * characters.
  */
 function decodeUtf16(bytes: Uint8Array): FileContent {
   const damaged = { kind: 'binary', form: 'UTF-16' } as const;

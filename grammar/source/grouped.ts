@@ -13,7 +13,7 @@ export function groupedBy<Item, Key>(
 }
 
 /**
- * Looks up a word from the input in a table. A plain `table[word]` would also find inherited properties such as
+ * Looks up a user-supplied key in an object, ignoring inherited properties. A plain `table[word]` would also find
  * `constructor`, `__proto__` and `toString`.
  */
 export function entryIn<Value>(table: Readonly<Record<string, Value>>, word: string): Value | undefined {

@@ -2,8 +2,8 @@
 export type Release = `${number}.${number}.${number}`;
 
 /**
- * Maps each release series to its last release. The exception is 1.2, which maps to 1.2.19. Distributions shipped
- * releases up to 1.2.19 for years, and the rewritten reader of 1.2.20 behaves mostly like 1.3.
+ * Maps each Keepalived release series to its last release. The exception is 1.2, which maps to 1.2.19: distributions
+ * shipped releases up to 1.2.19 for years, and 1.2.20 and later read a configuration mostly like 1.3.
  */
 const lastOfSeries = {
   '1.2': '1.2.19',
@@ -20,7 +20,7 @@ export type Series = keyof typeof lastOfSeries;
 
 export const series = Object.keys(lastOfSeries) as readonly Series[];
 
-/** The release that is assumed if none is given. */
+/** The Keepalived release that is assumed if --keepalived is not given. */
 export const defaultRelease: Release = lastOfSeries['2.2'];
 
 /** Parses a series such as `2.2` or a release such as `2.2.7`. Returns undefined for any other text. */
@@ -31,7 +31,7 @@ export function releaseNamed(text: string): Release | undefined {
   return text === known ? lastOfSeries[known] : (text as Release);
 }
 
-/** Returns the value of --keepalived that selects this release or a later one, as a series if possible. */
+/** Returns the value of --keepalived that selects at least the given release: a series such as `2.2` if possible. */
 export function toKeepalivedOptionValue(version: Release): string | undefined {
   const name = series.find((candidate) => version.startsWith(`${candidate}.`));
   if (name === undefined) return undefined;
@@ -44,8 +44,8 @@ export function isAtLeast(release: Release, version: Release): boolean {
 }
 
 /**
- * The releases that changed how Keepalived reads a configuration, in ascending order. The list must contain every
- * release that the code compares with when the result affects a plan. Releases that only added or removed keywords are
+ * The Keepalived releases that changed how a configuration is read, in ascending order. Add a release here whenever a
+ * version test in kp2pcm makes the migration plan depend on it. Releases that only added or removed keywords are
  * recorded in the keyword tables instead.
  */
 export const changedReleases: readonly Release[] = [

@@ -17,10 +17,7 @@ import { type CommandResult, failWithUsageError, type Session } from './session.
 import { type TranslationRequest, translateFiles } from './translate-files.ts';
 import { findAlteredFiles } from './write-bundle.ts';
 
-/**
- * Options that control what happens to the result, and not the translation itself. An output directory does not record
- * them.
- */
+/** The options that are not recorded in an output directory, because they do not affect the generated files. */
 export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
   'output',
   'overwrite',
@@ -34,8 +31,8 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
 ]);
 
 /**
- * Returns the arguments with which the same output directory can be written again, or undefined if a file came through
- * a pipe.
+ * Returns the command line arguments to record in an output directory, so that `kp2pcm regenerate` can write it again.
+ * Returns undefined if an input file came through a pipe.
  */
 export function listArgumentsToRecord({ words, options, io }: Session): string[] | undefined {
   const isPassing = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
@@ -68,8 +65,8 @@ export function readChecksumsText(directory: string): string {
 }
 
 /**
- * Parses the version and the recorded arguments from the first line of kp2pcm.sha256. Both are undefined for a
- * directory of kp2pcm 0.1.0.
+ * Parses the kp2pcm version and the recorded arguments from the first line of kp2pcm.sha256. Both are undefined if
+ * kp2pcm 0.1.0 wrote the output directory.
  */
 function readChecksumsHeader(directory: string) {
   const [, writtenBy, given] =
@@ -77,7 +74,7 @@ function readChecksumsHeader(directory: string) {
   return { writtenBy, given };
 }
 
-/** Returns the build of kp2pcm that wrote an output directory, or undefined if the directory does not record it. */
+/** Returns the version and template checksum of the kp2pcm that wrote an output directory, if they are recorded. */
 export function readBuild(directory: string): BuildIdentity | undefined {
   const { writtenBy: version } = readChecksumsHeader(directory);
   const scriptCode = /^# script code ([0-9a-f]+)$/m.exec(readChecksumsText(directory))?.[1];
@@ -105,9 +102,7 @@ export function readRecordedArguments(
     : found;
 }
 
-/**
- * For `--check` without files: returns the session with the files and options that the output directory has recorded.
- */
+/** Completes a `--check` command that names no files with the files and options recorded in the output directory. */
 export function restoreRecordedArguments(session: Session, directory: string): Session | CommandResult {
   const { output = '' } = session.options;
   const nameThem = `name the files: kp2pcm --check -o ${quoteText(output)} lb1.conf lb2.conf`;
@@ -126,7 +121,10 @@ export function restoreRecordedArguments(session: Session, directory: string): S
   return { ...session, words: found.words, options: { ...found.options, ...session.options } };
 }
 
-/** Parses recorded arguments. They are validated like a command line, because anybody may have edited them. */
+/**
+ * Parses the arguments recorded in kp2pcm.sha256. They are validated like a command line, because anybody may have
+ * edited the file.
+ */
 function parseRecordedArguments(
   text: string,
 ): Pick<Session, 'words' | 'options'> | { readonly problem: string } {
@@ -144,8 +142,8 @@ function parseRecordedArguments(
 }
 
 /**
- * Warns about each option that the output directory was last written with and that is missing now, if its absence
- * changes the plan.
+ * Warns about each option that was used for the previous output directory but is not given this time. An option is
+ * reported only if leaving it out changes the migration plan.
  */
 export async function reportOmittedOptions(plan: Plan, directory: string, session: TranslationRequest) {
   const found = parseRecordedArguments(readChecksumsHeader(directory).given ?? '');
@@ -168,8 +166,8 @@ export async function reportOmittedOptions(plan: Plan, directory: string, sessio
 }
 
 /**
- * Explains why an output directory is out of date: a file was edited, the configuration changed, or another version of
- * kp2pcm wrote it.
+ * Explains why an output directory is out of date: a generated file was edited, the configuration has changed, or the
+ * directory was written by another version of kp2pcm.
  */
 export function explainOutdatedDirectory(
   directory: string,
@@ -190,7 +188,8 @@ export function explainOutdatedDirectory(
     if (altered === '' || (stored && comparePlans(stored, plan).length > 0)) addReason(changed);
     return messages;
   }
-  // Another build may translate the same configuration into a different plan, so the plans cannot be compared directly.
+  // A different build of kp2pcm may translate the same configuration into a different plan. So a difference between the
+  // plans does not prove that the configuration has changed.
   const hasChanged = stored !== undefined && hasOtherConfiguration(stored, plan);
   if (hasChanged) addReason(changed);
   const describe = (one: BuildIdentity): string =>

@@ -22,8 +22,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const given = [before, after].map((side) => findExplicitNodeName(side, session));
   const areFiles = before.files[0] === old && after.files[0] === next;
   if (areFiles && !given.includes(undefined) && given[0] !== given[1]) return reportDifferentNodes(old, next);
-  // If each side is a single file, both files belong to the same node, even if their directories are called old/ and
-  // new/.
+  // If OLD and NEW are single files, give both the same node name, even if their directories are called old/ and new/.
   const [onlyName = assumedNodeName] = [
     ...given,
     ...[after, before].map(({ files: [file, ...more] }) =>
@@ -40,7 +39,7 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   return compareAndRender(first, second, session);
 }
 
-/** Returns the node name that the command line gives explicitly, if the side consists of a single file. */
+/** If the OLD or NEW argument of `diff` is a single file with an explicit node name, returns that name. */
 function findExplicitNodeName({ files }: DiffSide, { io, options }: Session): string | undefined {
   const [node, ...more] = resolveInputs({ words: files, cwd: io.cwd, nodes: options.nodes }).value.nodes;
   return node?.named && more.length === 0 ? node.name : undefined;
@@ -71,12 +70,12 @@ export function compareAndRender(
   };
 }
 
-/** One side of a comparison. */
+/** One of the two arguments of `kp2pcm diff OLD NEW`, resolved to files. */
 interface DiffSide {
   readonly word: string;
-  /** The files to translate. Empty for an output directory. */
+  /** The configuration files to translate. Empty if the argument of `diff` is an output directory. */
   readonly files: readonly string[];
-  /** The reason why the argument cannot be compared, if there is one. */
+  /** The reason why this argument of `diff` cannot be compared, if there is one. */
   readonly problem?: string;
 }
 
@@ -91,7 +90,7 @@ function resolveDiffSide(word: string, cwd: string): DiffSide {
   const names = listDirectory(path);
   if (!names) return { word, files: [], problem: 'cannot be read' };
   if (names.includes('plan.json')) return { word, files: [] };
-  // The directory is a copy of /etc/keepalived, so its other files are includes and not further nodes.
+  // A directory with a keepalived.conf is one node's /etc/keepalived. Its other files are includes, not further nodes.
   if (findKeepalivedConf(path) !== undefined) return { word, files: [path] };
   const directories = names.filter((name) => findKeepalivedConf(join(path, name)) !== undefined);
   const isConfiguration = (name: string) =>
@@ -104,9 +103,8 @@ function resolveDiffSide(word: string, cwd: string): DiffSide {
 }
 
 /**
- * Maps each file of the old side to the name of the same node's file on the new side, if both are in the same
- * directory.
- * Without this, `diff old.conf new.conf` would report every generated line that mentions a file name.
+ * Maps the name of each node's old configuration file to the name of its new file, if both are in the same directory.
+ * Without these aliases, `diff old.conf new.conf` would report every generated line that mentions a file name.
  */
 function buildFileAliases(before: readonly NodeInput[], after: readonly NodeInput[]): Map<string, string> {
   const aliases = new Map<string, string>();
@@ -114,7 +112,7 @@ function buildFileAliases(before: readonly NodeInput[], after: readonly NodeInpu
     const alias = after.find((node) => node.name === name)?.path;
     if (alias !== undefined && posix.dirname(alias) === posix.dirname(path)) aliases.set(path, alias);
   }
-  // Use no aliases at all if two files would get the same name.
+  // Keep the real names of all old files if two of them would get the same new name.
   return new Set(aliases.values()).size === aliases.size ? aliases : new Map();
 }
 
@@ -133,7 +131,8 @@ async function loadSide(side: DiffSide, request: TranslationRequest): Promise<Co
     const { plan } = translated;
     return { plan, artefacts: emitArtefacts(plan, undefined, request.options.pcs), build: thisBuild };
   }
-  // Translate again without aliases, so that the error messages name the real file.
+  // The old files were translated under the names of the new files. Translate them again under their real names, so
+  // that the error messages name the right file.
   const { aliases, ...own } = request;
   if (aliases) return loadSide(side, own);
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;

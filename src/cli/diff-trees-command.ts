@@ -28,7 +28,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
   const refusal = requireDirectories(words, io.cwd);
   if (refusal) return refusal;
   const [oldTop = '', newTop = ''] = words.map((word) => resolve(io.cwd, word));
-  // One tree may be inside the other one.
+  // The OLD directory tree may be inside the NEW one, or the reverse. So each search skips the other tree.
   const listDirectories = (top: string, other: string): Set<string> =>
     new Set(findOutputDirectories(top, other).map((path) => formatRelativePath(top, path)));
   const [inOld, inNew] = [listDirectories(oldTop, newTop), listDirectories(newTop, oldTop)];
@@ -43,7 +43,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
     if (before && 'exitCode' in before) return before;
     if (after && 'exitCode' in after) return after;
     const state = after && (await regenerateInMemory(directory, after, createSessionIn(newTop)));
-    // Edits in the old tree are not reported, because they are not part of this change.
+    // Manual edits of generated files are reported only for NEW. Those in OLD are not part of the change under review.
     const comparison = compareDirectory({
       directory,
       before: before && { ...before, edited: [] },
@@ -65,10 +65,7 @@ export async function runTreeDiff(session: Session): Promise<CommandResult> {
   };
 }
 
-/**
- * Translates the configuration of an output directory as `kp2pcm regenerate` would, to detect that the directory is out
- * of date.
- */
+/** Regenerates the files of an output directory in memory, to detect whether the stored files are out of date. */
 async function regenerateInMemory(
   directory: string,
   stored: Compared,

@@ -19,7 +19,7 @@ import { ifReadable } from './if-readable.ts';
 /** The result of resolving the symbolic links in a path. */
 interface Followed {
   readonly path: string;
-  /** The target of a symbolic link in the path, if that target lies outside the copied files or does not exist. */
+  /** The target of a symbolic link in the path, if the target is missing or outside the files copied from the node. */
   readonly link?: string;
 }
 
@@ -59,7 +59,7 @@ export function createLinkResolver(
       const inTree = place && (isBelow(place, node.top) ? place : join(node.top, target));
       const own = inTree === undefined ? undefined : resolveLinks(inTree);
       if (own && (inTree === target || existsSync(own.path))) return own;
-      // The link was created on this machine, and points to another copied file.
+      // An absolute link to another input file must have been created on this machine, so it is followed unchanged.
       if (isCopied(target) && !copied.some((directory) => isBelow('/etc/keepalived', directory)))
         return resolveLinks(target);
       return { path: own?.path ?? target, link: target };
@@ -86,21 +86,21 @@ function isBelow(path: string, directory: string): boolean {
 export const maxFileBytes = 32 * 1024 * 1024;
 
 /**
- * A file that the user named. It is either a path, with advice in case the path cannot be read, or content that came
- * through a pipe.
+ * A file from the command line. It is either a path on disk, with advice to show if the file is unreadable, or the
+ * content that was read from a pipe.
  */
 export type GivenFile =
   | { readonly path: string; readonly remedy?: string | undefined }
   | { readonly content: FileContent };
 
 interface DiskFileTreeOptions {
-  /** The absolute path of the directory against which relative paths in the tree are resolved. */
+  /** The absolute path of the directory against which relative file names are resolved. */
   readonly root: string;
-  /** The absolute paths of directories outside the root, by their names in the tree. */
+  /** Maps the short names of input directories, as shown in messages, to their absolute paths. */
   readonly directories?: ReadonlyMap<string, string>;
   /** The directories that are copies of a node's /etc/keepalived. */
   readonly trees?: readonly string[];
-  /** The files that the user named, by their path in the tree. */
+  /** The files from the command line, keyed by the name under which they appear in messages. */
   readonly given: ReadonlyMap<string, GivenFile>;
 }
 
@@ -139,7 +139,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
           } catch (error) {
             const reason = classifyReadError(error, path);
             if (link === undefined && reason.kind !== 'forbidden') return [];
-            // Return the unreadable directory as a match. Otherwise it would appear to be empty.
+            // Return an unreadable directory as a glob match, so that it gets reported instead of appearing empty.
             contents.set(directory, { ...reason, ...(link !== undefined && { link }) });
             closed.push(directory);
             return [];
@@ -147,7 +147,8 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
         },
         exists(path) {
           const { path: place, link } = locate(path);
-          // A dangling link in a copy counts as existing, because its target may exist on the node.
+          // A dangling symbolic link among the copied files counts as existing, because its target may exist on the
+          // node.
           return link !== undefined || existsSync(place);
         },
         isDirectory: (path) => statIfExists(locate(path).path)?.isDirectory() ?? false,
@@ -158,10 +159,10 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
 }
 
 /**
- * Returns the content of a file, or the reason why it cannot be read.
- * A file that the user named may be a pipe, such as `<(ssh lb1 cat …)`. An included file must be a regular file, as in
- * Keepalived, because reading anything else might never end. Keepalived also rejects executable files, but that is not
- * checked here, because a copy may have a different mode than the original.
+ * Returns the content of a file, or the reason why the file cannot be read.
+ * A file from the command line may be a pipe, such as `<(ssh lb1 cat …)`. An included file must be a regular file, as
+ * in Keepalived, because reading anything else might never end.
+ * Unlike Keepalived, this function accepts executable files, because copying may have changed the mode.
  */
 export function readFileContent(path: string, role: 'named' | 'included'): FileContent {
   try {
@@ -225,7 +226,7 @@ export function listDirectory(directory: string): string[] | undefined {
   return ifReadable(() => readdirSync(directory).sort(compareText));
 }
 
-/** Returns the sorted names of the directories that a search enters: no hidden ones, no node_modules, and no symbolic links. */
+/** Returns the sorted names of a directory's subdirectories, except hidden ones, node_modules and symbolic links. */
 export function listSubdirectories(directory: string): string[] {
   const entries = ifReadable(() => readdirSync(directory, { withFileTypes: true })) ?? [];
   return entries

@@ -31,7 +31,7 @@ function explainCode(word: string): CommandResult {
     const text = explanation.split('\n').flatMap((line) => wrapText(line, columns));
     return toCommandResult(`${severity}[${code}]: ${title}\n\n${text.join('\n')}\n`);
   }
-  // Suggest the first code that differs in exactly one character.
+  // For an unknown message code, suggest the first existing code that differs in exactly one character.
   const near = catalogue.find(
     ({ code }) =>
       code.length === wanted.length &&
@@ -67,7 +67,7 @@ function suggestSimilarWord(word: string): string {
     : 'kp2pcm explain vrrp_instance lists the keywords of an instance; kp2pcm explain lists the messages';
 }
 
-/** Lines that Keepalived processes before it reads keywords. */
+/** Patterns for syntax that Keepalived processes before it reads keywords: includes, loops, definitions and `@id`. */
 const lineForms = [
   [/^include[rmwba]?$/, 'include'],
   [/^~?(?:SEQx?|LST)\b/i, 'a sequence (~SEQ, ~LST)'],

@@ -4,7 +4,10 @@ import type { HostFile } from '../survey/translation-command.ts';
 import { listDirectory, listSubdirectories, readFileContent, statIfExists } from './disk-file-tree.ts';
 import { findKeepalivedConf, splitNodeArgument } from './inputs.ts';
 
-/** Documents, scripts and templates can contain a vrrp_instance without being the configuration of a host. */
+/**
+ * The file extensions that `survey` skips. Documents, scripts and templates can contain a vrrp_instance without being
+ * the configuration of a host.
+ */
 const otherFormats = /\.(?:md|rst|html?|j2|jinja2?|erb|tm?pl|sh|py|ya?ml|json|diff|patch)$/i;
 
 /** Finds the hosts in the paths given to `survey`. A host that occurs in several paths is listed once. */
@@ -26,10 +29,10 @@ function findHostsIn(directory: string, cwd: string): HostFile[] {
   const absolute = resolve(cwd, directory);
   const main = findKeepalivedConf(absolute);
   if (main !== undefined) return [{ name: nameHostOfFile(main), path: directory }];
-  // The other files in the tree of a host are included files, not further hosts.
+  // A directory that contains etc/keepalived belongs to one host. Its other files are includes, not further hosts.
   if (statIfExists(join(absolute, 'etc/keepalived'))?.isDirectory())
     return [{ name: basename(absolute), path: join(directory, 'etc/keepalived/keepalived.conf') }];
-  // A symbolic link is followed only if it leads directly to a host, so that the search cannot loop.
+  // Follow a symbolic link only if its target directory has a keepalived.conf, so that the search cannot loop.
   const searched = new Set(listSubdirectories(absolute));
   const subdirectories = (listDirectory(absolute) ?? []).filter(
     (name) =>

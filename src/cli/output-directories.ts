@@ -51,8 +51,8 @@ export function formatRelativePath(from: string, path: string): string {
 }
 
 /**
- * Reconstructs the session of the command that wrote an output directory: its files, options and working directory.
- * The working directory is not recorded, so this function searches for the one in which all recorded files exist.
+ * Reconstructs the command that wrote an output directory: its input files, options and working directory. The working
+ * directory is not recorded, so this function searches for a directory in which all recorded files exist.
  */
 export async function restoreSession(directory: string, session: Session): Promise<Session | CommandResult> {
   const shown = formatRelativePath(session.io.cwd, directory);
@@ -93,8 +93,8 @@ function listParents(directory: string): string[] {
 }
 
 /**
- * Keeps the sessions whose files contain a VIP of the stored plan. This tells apart clusters that use the same file
- * names.
+ * Narrows down the possible working directories of a recorded command when several clusters use the same file names. A
+ * candidate is kept if its configuration files share a VIP with the plan.json in the output directory.
  */
 async function keepSessionsOfStoredCluster(
   candidates: readonly Session[],
@@ -106,7 +106,8 @@ async function keepSessionsOfStoredCluster(
     const request = addEarlierPlan(candidate, directory);
     const translated = await translateFiles(request);
     const stored = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
-    // A candidate whose files have errors cannot be ruled out, so it is kept.
+    // If the configuration files cannot be translated, their VIPs are unknown. They might be the right files, so keep
+    // them.
     if ('exitCode' in translated || listVips(translated.plan).some((vip) => stored.has(vip)))
       kept.push(candidate);
   }
@@ -114,9 +115,10 @@ async function keepSessionsOfStoredCluster(
 }
 
 /**
- * Adapts the messages about one output directory for a combined list. File names become relative to the user's working
- * directory, and a message without a source position gets the directory as a prefix.
- * @param restored the session that produced the messages
+ * Rewrites the messages about one output directory, so that they can be printed together with those about others. File
+ * names become relative to the user's working directory. A message without a source position gets the name of the
+ * output directory as a prefix.
+ * @param restored the reconstructed command that produced the messages
  */
 export function relocateMessages(
   { diagnostics = [], sources = [], pathOf = (file) => file }: Omit<CommandResult, 'exitCode'>,

@@ -54,7 +54,7 @@ export async function runPage(session: Session): Promise<CommandResult> {
   return { exitCode: exitCodes.done, output: filled, diagnostics, sources, pathOf };
 }
 
-/** True if a file has a line so long that its masked copy is truncated. */
+/** True if a file has a line that is too long to embed in the page. Password masking would truncate such a line. */
 function hasLongLine(files: FileTree, name: string): boolean {
   const content = files.read(name);
   return content.kind === 'text' && content.text.split('\n').some(({ length }) => length > shownCharacters);

@@ -14,8 +14,8 @@ import type { TranslationRequest } from './translate-files.ts';
 import { findAlteredFiles } from './write-bundle.ts';
 
 /**
- * Adds the plan of an existing output directory to a session, so that the new plan keeps the profile, cluster name and
- * token timeout.
+ * Adds the plan.json of an existing output directory to a translation request. The new plan then keeps the previous
+ * --agents profile, cluster name and Corosync token timeout.
  */
 export function addEarlierPlan(session: Session, directory: string): TranslationRequest {
   return { ...session, earlierPlan: ifReadable(() => readOutputDirectory(directory).plan) };
@@ -52,8 +52,8 @@ export function readOutputDirectory(directory: string): OutputDirectory {
     const path = join(directory, name);
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats) return [];
-    // Only plan.json is normalised. A different encoding or line ending breaks a script, so it must show up as a
-    // difference.
+    // Undo changes of encoding and line endings only in plan.json. In a script, such a change breaks the script and
+    // must show up as a difference.
     const text = name === 'plan.json' ? readNormalizedText(path) : readFileSync(path, 'utf8');
     // Windows has no executable bit to compare.
     const mode = process.platform === 'win32' ? {} : { executable: (stats.mode & 0o111) !== 0 };

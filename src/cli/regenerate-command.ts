@@ -32,7 +32,7 @@ export async function runRegenerate(session: Session): Promise<CommandResult> {
   if (directories.length === 0) return reportNoOutputDirectory(words);
   const results: DirectoryResult[] = [];
   const lines: string[] = [];
-  // A directory that fails does not stop the others. Each one is written completely or not at all.
+  // An error in one output directory does not stop the others. Each directory is written completely or not at all.
   for (const directory of directories) {
     const result = await regenerateDirectory(directory, session);
     results.push(result);

@@ -79,7 +79,7 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
       diagnostics.some((diagnostic) => isAtLeastAsSevere(diagnostic.severity, failOn));
     return exitCode === exitCodes.done && fails ? exitCodes.different : exitCode;
   } catch (error) {
-    // No stage throws for bad input, so an exception is a bug in kp2pcm.
+    // Bad input produces diagnostics and never an exception, so any exception is a bug in kp2pcm.
     const { message, stack = '' } = error instanceof Error ? error : { message: String(error) };
     const trace = io.env['KP2PCM_DEBUG'] === undefined || stack === '' ? '' : `${stack}\n`;
     const what = 'this is a bug in kp2pcm (please report it with a configuration that shows it)';
@@ -89,8 +89,8 @@ export async function runCli(argv: readonly string[], io: CliIo): Promise<number
 }
 
 /**
- * True if a translation would read this path as a configuration. An empty file does not count, because the shell
- * creates one for `kp2pcm survey DIR > survey`.
+ * True if a path is a configuration file or a directory with a keepalived.conf. An empty file does not count: in
+ * `kp2pcm survey DIR > survey`, the file that the shell creates must not hide the command `survey`.
  */
 function isConfiguration(path: string): boolean {
   const status = statIfExists(path);

@@ -39,7 +39,8 @@ export interface Session extends Pick<Invocation, 'words' | 'options'> {
 export const exitCodes = {
   done: 0,
   /**
-   * `diff` or `--check` found a difference, `verify` found an unannounced one, or `--strict` or `--fail-on` applied.
+   * The exit code if `diff` or `--check` finds a difference, or if `--strict` or `--fail-on` fails the command.
+   * `verify` uses it if Pacemaker differs from Keepalived in a way that the translation did not warn about.
    */
   different: 1,
   wrongUse: 2,
@@ -59,7 +60,7 @@ export interface CommandResult {
   /** The messages for standard error. */
   readonly diagnostics?: readonly Diagnostic[];
   readonly sources?: readonly ShownSource[];
-  /** Returns the path of a source file relative to the working directory, for formats that annotate files. */
+  /** Returns the path of a source file relative to the working directory, for SARIF output and GitHub annotations. */
   readonly pathOf?: (file: string) => string;
 }
 
@@ -69,8 +70,8 @@ export function failWithUsageError(...message: Parameters<typeof report>): Comma
 }
 
 /**
- * Returns the result of a command that prints this output. Undefined output means that the input could not be
- * translated.
+ * Returns a successful command result that prints the given text. If the text is undefined, the result has the exit
+ * code for input that cannot be translated.
  */
 export function toCommandResult(output: string | undefined): CommandResult {
   return output === undefined

@@ -5,8 +5,7 @@ import { runCli } from './run.ts';
 import { exitCodes } from './session.ts';
 
 /**
- * Exits after a failed write to standard output. A closed pipe, as in `kp2pcm …
- * head`, is not an error.
+ * Exits after a failed write to standard output. A pipe that its reader closed early, as `head` does, is not an error.
  */
 function exitOnWriteError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') process.exit();
@@ -35,7 +34,7 @@ function writeAllOrNothing(stream: NodeJS.WriteStream & { readonly fd: number },
   }
 }
 
-/** Reads the page that the npm package has next to the program. */
+/** Reads the browser page kp2pcm.html, which the npm package installs next to the program. */
 function readInstalledPage(): string | undefined {
   return ifReadable(() =>
     readFileSync(join(dirname(realpathSync(process.argv[1] ?? '')), 'kp2pcm.html'), 'utf8'),

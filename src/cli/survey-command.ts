@@ -47,23 +47,22 @@ export async function runSurvey(given: Session): Promise<CommandResult> {
 async function readHostFile(file: HostFile, session: Session): Promise<SurveyedHost | SkippedHost> {
   const given = await openInputFiles({ ...session, words: [toArgument(file)] });
   if ('exitCode' in given) return { ...file, reason: given.diagnostics?.[0]?.summary ?? 'it cannot be read' };
-  // Absolute includes of HOST/keepalived.conf are looked up in the host's directory, as they will be when its cluster
-  // is translated.
+  // Resolve the absolute includes of HOST/keepalived.conf inside the directory HOST, as a translation would.
   const nodes = given.input.nodes.map((node) =>
     node.path === 'keepalived.conf' ? { ...node, absoluteIncludes: 'own-tree' as const } : node,
   );
   return readHost(file, { ...given.input, nodes });
 }
 
-/** Translates the hosts of one cluster in the same way as the command that the survey prints for them. */
+/** Translates the hosts of one cluster, with the same arguments as the kp2pcm command that the survey suggests. */
 async function translateHosts(
   hosts: readonly HostFile[],
   session: Session,
 ): Promise<Pick<Translation, 'plan' | 'diagnostics'>> {
   const words = hosts.map(toArgument);
   const { root } = resolveInputs({ words, cwd: session.io.cwd }).value;
-  // If there is no kp2pcm.yaml, turn the search for it off. Otherwise each translation would scan the directory of all
-  // hosts for a misspelt name.
+  // If there is no kp2pcm.yaml, act as if --no-companion were given. Otherwise the translation of each cluster would
+  // scan the directory of all hosts for a misspelt kp2pcm.yaml.
   const hasCompanion = statIfExists(join(root, companionName)) !== undefined;
   const options = hasCompanion ? session.options : { ...session.options, companion: false as const };
   const translated = await translateFiles({ ...session, words, options });

@@ -48,15 +48,16 @@ export async function runTranslate(given: Session): Promise<CommandResult> {
   const finish =
     directory === undefined ? printSelectedFile : check ? checkOutputDirectory : replaceOutputDirectory;
   const result = await runWithPlan(request, finish);
-  // Minor messages are hidden from human readers, unless --strict or --fail-on lets messages decide the exit code.
+  // Hide messages that need no action from the terminal output, unless --strict or --fail-on is given. With those
+  // options, any message may be the reason for the exit code.
   const { diagnostics: format = 'human', strict, failOn } = given.options;
   if (format !== 'human' || strict || failOn) return result;
   return { ...result, diagnostics: result.diagnostics?.filter(({ isMinor }) => !isMinor) ?? [] };
 }
 
 /**
- * Runs `kp2pcm check FILES…`, which counts the directives per outcome and lists the approximate, manual and unknown
- * ones.
+ * Runs `kp2pcm check FILES…`. It counts the directives by translation outcome, and lists those that are approximated,
+ * need manual work or are unknown.
  */
 export function runCheck(session: Session): Promise<CommandResult> {
   return runWithPlan(session, (plan) => {
@@ -190,8 +191,8 @@ function reportKeptCopy(copy: string): Diagnostic {
 }
 
 /**
- * Reports an edited file with its changed lines. The file is compared with its original text if this version can
- * reproduce it, and otherwise with the new text.
+ * Reports a generated file that the user has edited, and lists the changed lines. The lines are found by comparison
+ * with the original text if kp2pcm can still reproduce that text, and otherwise with the newly generated text.
  */
 function reportEditedFile(
   { name, text, checksum }: EditedFile,
@@ -228,7 +229,7 @@ function checkOutputDirectory(plan: Plan, session: Session): CommandResult {
   const result = compareAndRender(committed, { plan, artefacts, build: thisBuild }, session);
   if (result.exitCode === exitCodes.done) return { exitCode: exitCodes.done };
   const directory = resolve(session.io.cwd, output);
-  // If only an executable bit differs, neither the kp2pcm version nor the configuration is the cause.
+  // If the generated files differ only in an executable bit, do not blame the kp2pcm version or the configuration.
   const isOnlyMode = artefacts.every(({ name, text }) =>
     committed.artefacts.some((artefact) => artefact.name === name && artefact.text === text),
   );

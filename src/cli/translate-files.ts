@@ -14,11 +14,11 @@ export interface TranslationRequest extends Session {
   /** The node name to use if there is only one file. */
   readonly onlyName?: string;
   /**
-   * Replacement names for the given files, by their path in the tree. `diff` uses them so that both sides have the same
-   * file names.
+   * Maps the names of input files to the names to show instead. `diff` uses this to give the old and the new
+   * configuration the same file names.
    */
   readonly aliases?: ReadonlyMap<string, string>;
-  /** The plan that may already be running on the cluster. See `TranslateOptions`. */
+  /** The plan from a previous translation, which may already be running on the cluster. See `TranslateOptions`. */
   readonly earlierPlan?: Plan | undefined;
 }
 
@@ -78,8 +78,8 @@ export async function openInputFiles(request: TranslationRequest): Promise<Given
 }
 
 /**
- * Suggests what the user may have meant by a path that is not a file: the files in that directory, a similar file name,
- * or a command.
+ * Returns a hint for a file argument that is not a file. For a directory, the hint lists its *.conf files. For a
+ * missing path, it suggests a similar file name or subcommand.
  */
 function suggestIntendedPath(path: string, cwd: string): string | undefined {
   const status = statIfExists(path);

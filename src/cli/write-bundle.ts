@@ -37,7 +37,7 @@ interface WriteOptions {
   readonly overwrite?: boolean | undefined;
   /** The command line arguments to record in kp2pcm.sha256. */
   readonly given?: readonly string[] | undefined;
-  /** The text of .gitattributes. It is not written if the directory has a .gitattributes of the user's own. */
+  /** The text to write to .gitattributes. An existing .gitattributes that the user wrote is never replaced. */
   readonly gitAttributes?: string;
   /** The function that renames files. Tests pass one that fails. */
   readonly rename?: typeof renameSync;
@@ -102,8 +102,8 @@ function makeDirectory(directory: string): string | undefined {
 }
 
 /**
- * Returns the first generated file name that is already taken by something that kp2pcm did not write. Names such as
- * backup.sh are common, so a file counts as kp2pcm's only if the directory has kp2pcm's plan.json.
+ * Returns the name of the first file that would be overwritten although kp2pcm did not write it. Names such as
+ * backup.sh are common, so existing files count as kp2pcm's only if the directory has a plan.json from kp2pcm.
  */
 function findForeignFile(directory: string, artefacts: readonly Artefact[]): string | undefined {
   const own = hasOwnPlan(directory);
@@ -115,7 +115,8 @@ function findForeignFile(directory: string, artefacts: readonly Artefact[]): str
 
 /** True if the directory has a plan.json that kp2pcm wrote. */
 export function hasOwnPlan(directory: string): boolean {
-  // Search for the format instead of parsing the JSON, because an editor or a merge conflict may have damaged the file.
+  // Search plan.json for its "format" field instead of parsing it, because an editor or a merge conflict may have
+  // damaged the JSON.
   const plan = ifReadable(() => readFileSync(join(directory, 'plan.json'), 'utf8')) ?? '';
   const [, format] = /"format":\s*"([^"]+\/)/.exec(plan.replaceAll('\0', '')) ?? [];
   return format === planFormat.replace(/\d+$/, '');
@@ -188,15 +189,15 @@ function describeSystemError(error: unknown): string {
 }
 
 /**
- * Gives an existing file a second name, so that it can be replaced atomically and restored later. Returns false if the
- * file does not exist.
+ * Keeps a hard link to a file, or a copy of it, so that the file can be replaced atomically and restored later. Returns
+ * false if the file does not exist.
  */
 function preserveExistingFile(target: string, keep: string): boolean {
   if (!lstatIfExists(target)) return false;
   try {
     linkSync(target, keep);
   } catch {
-    // Some file systems have no hard links.
+    // Fall back to a copy, because some file systems have no hard links.
     copyFileSync(target, keep);
   }
   return true;
@@ -215,11 +216,11 @@ function removeEmptyDirectories(directory: string, first: string): void {
 export interface EditedFile {
   readonly name: ArtefactName;
   readonly text: string;
-  /** The checksum of the original file. Absent for a directory of kp2pcm 0.1.0, where edits cannot be detected. */
+  /** The checksum of the file as kp2pcm wrote it. Absent if kp2pcm 0.1.0 wrote it, which recorded no checksums. */
   readonly checksum?: string;
 }
 
-/** Returns the recorded checksum of each generated file. The map is empty for a directory of kp2pcm 0.1.0. */
+/** Returns the checksum of each generated file from kp2pcm.sha256. The map is empty if kp2pcm 0.1.0 wrote the files. */
 function readChecksums(directory: string): Map<string, string> {
   const written = ifReadable(() => readTextFile(join(directory, checksumsName))) ?? '';
   const lines = written.matchAll(/^([0-9a-f]{64}) [ *](.+)$/gm);
@@ -234,8 +235,8 @@ export function findAlteredFiles(directory: string): string[] {
 }
 
 /**
- * Returns the files whose content would be lost by overwriting, because they match neither their recorded checksum nor
- * the new text.
+ * Returns the generated files that the user has edited. Such a file matches neither its recorded checksum nor the text
+ * that is about to be written.
  */
 function findEditedFiles(directory: string, artefacts: readonly Artefact[]): EditedFile[] {
   const checksums = readChecksums(directory);
@@ -254,7 +255,7 @@ function readTextFile(path: string): string {
   return readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** Lists the numbers of the lines that were added to or changed in a file, each with the variable that it sets. */
+/** Lists the numbers of the added or changed lines of a file. For a shell assignment, the variable is named too. */
 export function describeChangedLines(edited: string, original: string): string {
   const known = new Set(original.split('\n'));
   const changed = edited.split('\n').flatMap((line, index) => {

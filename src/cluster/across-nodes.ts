@@ -26,7 +26,7 @@ import { createSeparationTest } from './host-groups.ts';
 
 export const splitBrainIsFixed = 'The migration fixes this: Pacemaker runs the VIPs on one node only.';
 
-/** Returns the position of a line of an instance, or the position of the instance itself if the line is absent. */
+/** Returns the source position of a line in one node's vrrp_instance, or of the whole block if the line is absent. */
 export function locateMemberLine({ configured }: Member, line?: BoundDirective): Span {
   return (line ?? configured.directive).directive.span;
 }
@@ -85,8 +85,9 @@ function reportDifferentVersions({ name, members }: FailoverInstance): Diagnosti
 }
 
 /**
- * Returns the authentication that Keepalived actually uses. It requires both auth_type and auth_pass, and is off with
- * VRRP version 3 or strict mode. Only the first eight bytes of the password count.
+ * Returns the VRRP authentication that Keepalived actually uses for an instance on one node. Authentication needs both
+ * auth_type and auth_pass, and is off with VRRP version 3 or strict mode. Only the first eight bytes of the password
+ * count.
  */
 function readEffectiveAuthentication(member: Member, configurations: readonly NodeConfiguration[]) {
   const { node, configured } = member;
@@ -131,7 +132,9 @@ function reportDifferentAuthentication(
   });
 }
 
-/** Reports checks that only some nodes track. The other nodes would keep the VIPs while their service is down. */
+/**
+ * Reports track_script entries that only some nodes have. The other nodes keep the VIPs even if their service is down.
+ */
 function reportPartlyTrackedScripts({ name, members }: FailoverInstance): Diagnostic[] {
   const scripts = new Set(
     members.flatMap(({ configured }) => configured.trackScripts.map((trackScript) => trackScript.name)),
@@ -156,8 +159,8 @@ function reportPartlyTrackedScripts({ name, members }: FailoverInstance): Diagno
 }
 
 /**
- * Reports nopreempt that is set or missing only on the nodes with the lowest priority. Without weights, those nodes
- * never preempt, so the setting has no effect.
+ * Reports an instance whose lowest-priority nodes differ from the other nodes in nopreempt. Without weights, the
+ * lowest-priority nodes never preempt anyway, so the difference has no effect.
  */
 function reportIneffectiveNopreempt(
   { name, members }: FailoverInstance,
@@ -173,7 +176,7 @@ function reportIneffectiveNopreempt(
   const hasNopreempt = ({ configured }: Member) => !configured.preempts.value;
   const isLacking = able.every(hasNopreempt);
   if (!isLacking && able.some(hasNopreempt)) return undefined;
-  // A nopreempt line that `state MASTER` overrides is still written in the file, so it is not reported as missing.
+  // Do not report nopreempt as missing if the line is there and is only overridden by `state MASTER`.
   const hasIneffectiveSetting = (member: Member) =>
     isLacking ? childrenNamed(member.configured.directive, 'nopreempt').length === 0 : hasNopreempt(member);
   const idle = members.filter((member) => !able.includes(member) && hasIneffectiveSetting(member));
@@ -206,13 +209,13 @@ function reportIneffectiveNopreempt(
   );
 }
 
-/** The information about weights that the messages on node priorities need. */
+/** Tells for each node of an instance its priority while all checks succeed, and whether any check has a weight. */
 interface Ranking {
   readonly priorityOf: HealthyPriority;
   readonly hasWeight: (member: Member) => boolean;
 }
 
-/** True if the instance or its sync group tracks something with a weight, which can change its priority. */
+/** True if an instance or its sync group has a track_* entry with a weight, so that the node's priority can change. */
 function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGroup['syncGroups']): boolean {
   const ownGroups = syncGroups.filter((group) => group.node === node).map((group) => group.configured);
   const entriesOf = ({ trackScripts, trackInterfaces, trackProcesses, trackFiles, trackBfds }: TrackLists) =>
@@ -220,7 +223,9 @@ function tracksWithWeight({ node, configured }: Member, syncGroups: FailoverGrou
   return [configured, ...ownGroups].flatMap(entriesOf).some(({ weight }) => weight !== 0);
 }
 
-/** Reports files that appear to be swapped between nodes, or to be given for two nodes. */
+/**
+ * Reports configuration files that were probably given for the wrong node: swapped files, or one file for two nodes.
+ */
 export function reportMisassignedFiles(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   return [
     reportSwappedFiles(configurations),
@@ -242,8 +247,8 @@ export function copiedNodes(configurations: readonly NodeConfiguration[]): Reado
 }
 
 /**
- * Removes the nodes that have a copy of another node's file. Further messages about them would only be consequences of
- * that mistake.
+ * Returns the cluster without the nodes that were given a copy of another node's configuration file. Further messages
+ * about these nodes would only be consequences of that mistake.
  */
 export function removeNodesWithCopiedFile(
   cluster: FailoverCluster,
@@ -259,8 +264,8 @@ export function removeNodesWithCopiedFile(
 }
 
 /**
- * Finds nodes that were given the same file. Two separate but identical files count only if they contain a source
- * address, which cannot belong to both nodes.
+ * Finds pairs of nodes that were given the same configuration file. Two separate files with identical directives count
+ * only if they set a source address for adverts, because two nodes cannot share that address.
  */
 function findCopiedFiles(configurations: readonly NodeConfiguration[]): Copy[] {
   return configurations.flatMap((copy, index) => {
@@ -276,8 +281,8 @@ function hasOwnAddress({ instances }: NodeConfiguration): boolean {
 }
 
 /**
- * True if two nodes have the same directives. Even one shared file can give different directives, because of @
- * conditions.
+ * True if two nodes have the same directives. Even a shared file can give each node different directives, because of
+ * `@id` conditions.
  */
 function isSameText(one: NodeConfiguration, other: NodeConfiguration): boolean {
   const joinPriorities = ({ instances }: NodeConfiguration) =>
@@ -338,8 +343,8 @@ function routerIdOf(directives: NodeConfiguration['directives']) {
 }
 
 /**
- * Finds configurations that contain the name of a different node. If several files contain the same name, they are
- * probably copies and are ignored.
+ * Finds configurations whose file name or router_id is the name of a different node. A name that occurs in several
+ * configurations is ignored, because those files are probably copies of each other and not swapped.
  */
 function findForeignNodeNames(
   configurations: readonly NodeConfiguration[],
@@ -507,7 +512,7 @@ function reportDifferentPrefixes({ addresses }: FailoverInstance): Diagnostic[] 
   });
 }
 
-/** Returns the members that have the highest priority while all nodes are healthy. */
+/** Returns the nodes of a VRRP instance that have the highest priority while all checks succeed. */
 function findHighestPriorityMembers(
   members: readonly Member[],
   priorityOf: HealthyPriority,
@@ -517,8 +522,8 @@ function findHighestPriorityMembers(
 }
 
 /**
- * Returns a sentence that gives the priorities including weights, or an empty string if they equal the configured
- * priorities.
+ * Returns a sentence that gives each node's priority including the weights of its checks. Returns an empty string if
+ * the weights change no priority.
  */
 function explainWeights(members: readonly Member[], priorityOf: HealthyPriority): string {
   if (members.every((member) => priorityOf(member) === member.configured.priority.value)) return '';
@@ -614,8 +619,8 @@ function reportMissingInstance(
 }
 
 /**
- * Returns the source positions of a setting on each node. The first node's line is the main position, and the others
- * become notes.
+ * Returns the source positions of a setting, such as `priority`, for a message about several nodes. The message points
+ * to the line of the first node, and has a note for each other node.
  */
 function locateSettingOnEachNode(
   members: readonly Member[],

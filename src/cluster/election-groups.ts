@@ -34,25 +34,26 @@ import type { FailoverCluster, FailoverGroup } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 import { classifyInterfaces } from './link-model.ts';
 
-/** A block, such as vrrp_script, to which a track entry can refer. */
+/** A block, such as vrrp_script, that defines a check for a track_* list. */
 interface Definition {
   readonly name: string;
   readonly directive: BoundDirective;
   /** True for a BFD instance that has no session and therefore can never be up. */
   readonly isNeverUp?: boolean;
-  /** Set if the script stops Keepalived. `fails` is true if the script then also exits with an error. */
+  /** Set if the vrrp_script stops Keepalived itself. `fails` is true if the script then also exits with an error. */
   readonly stop?: { readonly fails: boolean } | undefined;
   readonly idiom?: Idiom | undefined;
 }
 
-/** The blocks that a node's track entries can refer to, by kind and name. */
+/** The blocks, such as vrrp_script, that a node's track_* lists can refer to, by kind of check and by name. */
 type Definitions = Readonly<Record<TrackedKind, ReadonlyMap<string, readonly Definition[]>>>;
 
 const groupByName = (definitions: readonly Definition[]) => groupedBy(definitions, ({ name }) => name);
 
 /** Builds the model of the VRRP election for each failover group of the cluster. */
 export function buildElectionGroups({ groups, configurations }: FailoverCluster): ElectionGroup[] {
-  // One resource will run a check on all nodes, so the definitions of all nodes are grouped by the name of the check.
+  // In Pacemaker, one resource runs a vrrp_script on all nodes. So the vrrp_script blocks of all nodes are grouped by
+  // name.
   const script = groupByName(
     configurations.flatMap(({ scripts, actingScripts = [] }) =>
       scripts.map((defined) => {
@@ -92,7 +93,7 @@ export function buildElectionGroups({ groups, configurations }: FailoverCluster)
   }));
 }
 
-/** The parts of one node's configuration that the elections need. */
+/** The parts of one node's configuration that are needed to model its VRRP elections. */
 interface ElectingNode {
   readonly node: string;
   readonly release: Release;
@@ -102,8 +103,8 @@ interface ElectingNode {
 }
 
 /**
- * Returns a node's contenders in an election: first each sync group with its members, then each instance outside a sync
- * group.
+ * Returns the candidates with which one node takes part in a VRRP election. Each sync group on the node is one
+ * candidate, followed by one for each instance outside a sync group.
  */
 function buildContenders(group: FailoverGroup, electing: ElectingNode): Contender[] {
   const { node, syncGroups, definitions } = electing;
@@ -130,8 +131,8 @@ function buildContenders(group: FailoverGroup, electing: ElectingNode): Contende
 }
 
 /**
- * Marks the checks whose service is stopped by a notify script. The contender's own notify scripts take precedence over
- * others.
+ * Marks each tracked check that tests a service which a notify script stops. If several notify scripts stop the
+ * service, a script of the same instance or sync group is preferred.
  */
 function markStoppedChecks(contender: Contender, stoppedChecks: readonly StoppedCheck[]): Contender {
   if (stoppedChecks.length === 0) return contender;
@@ -143,7 +144,7 @@ function markStoppedChecks(contender: Contender, stoppedChecks: readonly Stopped
     const found = stoppedChecks.filter(({ kind, name }) => kind === object.kind && name === object.name);
     const isOwn = ({ owner }: StoppedCheck) => blocks.has(owner.directive.span);
     const check = found.find(isOwn) ?? found[0];
-    // A reversed check expects the service to be stopped, so it is not marked.
+    // A check with `reverse` expects the service to be down, so a notify script that stops the service does no harm.
     if (!check || object.reverse || (object.weight === 0 && check.stop.startsInFault)) return object;
     const { unit, state, from, at } = check.stop;
     const isNoticedFirst = !takesAtStart && check.failsAfterMs < longestMs;
@@ -169,8 +170,9 @@ function buildElectionMember(
   const settings = [priority, preempts, virtualRouterId, advertIntervalMs, vrrp.version];
   const lines = [vrrp.directive, ...[...settings, ...vrrp.addresses].map(({ from }) => from)];
   const { tracked: watched, untracked } = classifyInterfaces(vrrp, release);
-  // An interface that Keepalived monitors anyway always causes FAULT, whatever weight a track_interface entry gives it.
-  // An entry for the instance's own interface exists only up to Keepalived 1.4, where both apply.
+  // Drop a track_interface entry if Keepalived monitors that interface anyway. Its failure then always causes FAULT,
+  // whatever the weight. The exception is the instance's own interface up to Keepalived 1.4, where both the weight and
+  // FAULT apply.
   const isWatched = ({ kind, name }: TrackedObject) =>
     kind === 'interface' && name !== vrrp.interface.value && watched.some((other) => other.name === name);
   const entries = listTrackedObjects(vrrp, definitions).filter((entry) => !isWatched(entry));
@@ -196,7 +198,7 @@ function buildElectionMember(
   };
 }
 
-/** Returns the track_* entries of an instance or sync group, each combined with its definition. */
+/** Returns the track_* entries of an instance or sync group, each combined with the block that defines the check. */
 function listTrackedObjects(source: TrackLists, definitions: Definitions): TrackedObject[] {
   const lists: Readonly<Record<TrackedKind, readonly TrackEntry[]>> = {
     script: source.trackScripts,
@@ -216,7 +218,7 @@ function listTrackedObjects(source: TrackLists, definitions: Definitions): Track
         ...(stop
           ? { weight: 0, reverse: false, inPacemaker: stop.fails ? weight : 'success' }
           : { weight, reverse }),
-        // If the entry has words after the name, it sets its own weight.
+        // A track_* entry with words after the name of the check sets its own weight, as in `chk_haproxy weight 10`.
         ...(from.directive.words.length > 1 && { ownWeight: true }),
         ...(defined.some(({ isNeverUp }) => isNeverUp) && { isNeverUp: true }),
         ...(idiom?.kind === 'service' && { asks: idiom.unit }),
@@ -227,27 +229,27 @@ function listTrackedObjects(source: TrackLists, definitions: Definitions): Track
 }
 
 /**
- * With more weighted checks than this on a node, there are too many combinations to try. Each check is then assumed to
- * be able to cause a failover.
+ * The maximum number of weighted checks on a node for which all combinations of failures are tried. With more checks,
+ * each one is assumed to be able to cause a failover.
  */
 const triedWeights = 7;
 
-/** Weights go from -253 to 253. */
+/** Keepalived accepts track_script weights from -253 to 253. */
 const highestWeight = 253;
 
 /**
  * Reports weighted checks that can never cause a failover, whatever else fails on the same node.
- * @param inPacemaker converts an election to Pacemaker's behaviour. A check that causes a failover under Pacemaker is
- * not reported here, because another message covers it.
+ * @param inPacemaker converts the model of a VRRP election into a model of the migrated cluster. A check that causes a
+ * failover only after the migration is not reported here, because another message covers it.
  */
 export function reportChecksWithoutFailover(
   { nodes }: FailoverCluster,
   elections: readonly ElectionGroup[],
   inPacemaker: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
-  // The priority of a peer without a file is unknown.
+  // The effect of a weight cannot be judged unless the configurations, and so the priorities, of all nodes are known.
   if (nodes.length < 2 || nodes.some(({ file }) => file === undefined)) return [];
-  // All services are assumed to be running. A separate message covers checks that fail on all backup nodes.
+  // Assume that the checked services run on all nodes. A separate message covers checks that fail on all backup nodes.
   return elections.flatMap((group) =>
     reportIneffectiveChecks(withAllServices(group), () => withAllServices(inPacemaker(group))),
   );
@@ -255,8 +257,8 @@ export function reportChecksWithoutFailover(
 
 function reportIneffectiveChecks(group: ElectionGroup, inPacemaker: () => ElectionGroup): Diagnostic[] {
   const counted = group.contenders.map(listWeightedObjects);
-  // Tracked files and reversed weights are not analysed: a file can contain any number, and a reversed weight can raise
-  // the priority.
+  // Skip instances with track_file or with `reverse`. A tracked file can contain any number, and with `reverse` a
+  // failure can raise the priority.
   if (counted.flat().some(({ kind, reverse }) => kind === 'file' || reverse)) return [];
   if (counted.every((objects) => objects.length === 0)) return [];
   const holders = settle(group, usualConditions, []).map(({ masters }) => masters);
@@ -275,8 +277,8 @@ const isSameObject = (one: TrackedObject, other: TrackedObject) =>
   one.kind === other.kind && one.name === other.name;
 
 /**
- * Returns each object that a contender tracks with a weight, once. The weights of an address owner are included,
- * although Keepalived ignores them.
+ * Returns the weighted checks of one node's instance or sync group, without duplicates. Checks on a node with priority
+ * 255 are included, although Keepalived ignores their weights.
  */
 function listWeightedObjects(contender: Contender): TrackedObject[] {
   const members = contender.members.map((member) => ({
@@ -292,7 +294,9 @@ function listWeightedObjects(contender: Contender): TrackedObject[] {
   );
 }
 
-/** True if the failure of the object causes a failover, alone or together with other failures on the active node. */
+/**
+ * True if the failure of a tracked check causes a failover, alone or together with other failures on the active node.
+ */
 function canCauseFailover(group: ElectionGroup, index: number, object: TrackedObject): boolean {
   const contender = group.contenders[index];
   if (!contender) return false;
@@ -346,14 +350,14 @@ function explainMissingFailover({ contenders }: ElectionGroup, index: number, ob
 }
 
 /**
- * Describes the weights with which the failure would cause a failover, preferring the sign of the current weight.
- * Returns an empty string if no weight would.
+ * Describes which weights would make a failed check cause a failover, such as "a weight below -50". Weights with the
+ * same sign as the current one are preferred. Returns an empty string if no weight is enough.
  */
 function describeSufficientWeight(group: ElectionGroup, index: number, object: TrackedObject): string {
   const node = group.contenders[index]?.node ?? '';
   const failed = after(usualConditions, { kind: 'fails', node, object });
   const isEnough = (weight: number) => {
-    // A weight in the definition applies to all nodes that track the object.
+    // Try the weight on all nodes that track the check, as if it were set in the block that defines the check.
     const changed = withTracked(group, (tracked) =>
       tracked.map((candidate) => (isSameObject(candidate, object) ? { ...candidate, weight } : candidate)),
     );

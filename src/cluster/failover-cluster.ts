@@ -7,10 +7,12 @@ import type {
 
 /** The configurations of all nodes, joined into groups that fail over together. */
 export interface FailoverCluster {
-  /** The given nodes, followed by assumed peers for which no file was given. */
+  /** The nodes from the command line, followed by placeholders for peers whose configuration was not given. */
   readonly nodes: readonly ClusterNode[];
   readonly configurations: readonly NodeConfiguration[];
-  /** The units of failover. Each one is a single instance, or all instances of a sync group. */
+  /**
+   * The groups of VIPs that fail over together. Each group is a single VRRP instance, or all instances of a sync group.
+   */
   readonly groups: readonly FailoverGroup[];
 }
 
@@ -18,9 +20,9 @@ export interface ClusterNode {
   readonly name: string;
   /** False if the node name is an assumption that the administrator must confirm. */
   readonly named: boolean;
-  /** The node's own addresses, taken from its advert source or from the unicast peers of other nodes. */
+  /** The node's fixed IP addresses, taken from its advert source address or from unicast_peer on the other nodes. */
   readonly addresses: readonly string[];
-  /** The name of the node's configuration file. Absent for an assumed peer. */
+  /** The name of the node's configuration file. Absent for a peer whose configuration was not given. */
   readonly file?: string;
 }
 
@@ -31,7 +33,7 @@ export interface FailoverGroup {
   readonly instances: readonly FailoverInstance[];
 }
 
-/** One node's version of something that several nodes configure. */
+/** One node's configuration of a VRRP instance, sync group or VIP that several nodes share. */
 export interface MemberOf<T> {
   readonly node: string;
   readonly configured: T;
@@ -39,28 +41,28 @@ export interface MemberOf<T> {
 
 export type Member = MemberOf<VrrpInstance>;
 
-/** A VRRP instance across all nodes. Its members elect one master among themselves. */
+/** A VRRP instance across all nodes. The nodes that configure the instance elect one master among themselves. */
 export interface FailoverInstance {
   readonly name: string;
   readonly virtualRouterId: number;
   readonly members: readonly Member[];
   readonly addresses: readonly FailoverAddress[];
-  /** Entries such as 0.0.0.0, which appear in adverts but are never assigned to an interface. They are not VIPs. */
+  /** Addresses such as 0.0.0.0 in virtual_ipaddress. They appear in adverts, but are never assigned to an interface. */
   readonly unassignable: readonly FailoverAddress[];
 }
 
-/** One VIP, with its entry in the configuration of each node that lists it. */
+/** One VIP, with the line that configures it on each node. */
 export interface FailoverAddress {
   readonly first: VirtualAddress;
   readonly entries: readonly MemberOf<VirtualAddress>[];
 }
 
-/** Returns every node's version of every instance in a group, with the node names. */
+/** Returns the vrrp_instance blocks of a failover group from all nodes, each with the name of its node. */
 export function membersOf({ instances }: Pick<FailoverGroup, 'instances'>): Member[] {
   return instances.flatMap(({ members }) => members);
 }
 
-/** Returns every node's version of every instance in a group, without the node names. */
+/** Returns the vrrp_instance blocks of a failover group from all nodes, without the node names. */
 export function configuredIn(group: Pick<FailoverGroup, 'instances'>): VrrpInstance[] {
   return membersOf(group).map(({ configured }) => configured);
 }

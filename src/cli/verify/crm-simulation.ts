@@ -39,7 +39,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment for the programs that `verify` runs. */
 function buildProgramEnvironment(env: Environment): Environment {
-  // crm_simulate is installed in sbin, which not every user has in PATH. So each bin directory gets its sbin added.
+  // crm_simulate is installed in sbin, which not every user has in PATH. So for each …/bin in PATH, add …/sbin.
   const path = (env['PATH'] ?? '/usr/bin:/bin').split(':');
   const beside = path.flatMap((directory) =>
     directory.endsWith('/bin') ? directory.replace(/bin$/, 'sbin') : [],
@@ -73,7 +73,10 @@ export function createProgramRunner(env: Environment): RunProgram {
   };
 }
 
-/** Resource groups that are simulated together, and the node attributes on which their placement depends. */
+/**
+ * A part of the cluster that can be simulated independently: some resource groups, and the node attributes on which
+ * their placement depends.
+ */
 interface SimulatedPart {
   readonly plan: Plan;
   readonly watched: readonly WatchedAttribute[];
@@ -83,7 +86,7 @@ interface SimulatedPart {
 
 interface PartState extends Pick<PacemakerState, 'placements'> {
   readonly part: SimulatedPart;
-  /** The path of the CIB file that holds this state. */
+  /** The path of the CIB file that holds the simulated state of these resource groups. */
   readonly file: string;
 }
 
@@ -91,21 +94,21 @@ interface SimulatedState extends PacemakerState {
   readonly parts: readonly PartState[];
 }
 
-/** The change from the previous state that the scheduler has to process. */
+/** A change in the simulated cluster, such as a node failure, to which Pacemaker's scheduler has to react. */
 interface Change {
   readonly quorate: boolean;
   /** The options of crm_simulate that make a node fail or leave the cluster. */
   readonly injected?: readonly string[];
-  /** A node that has just started, and whose checks have not reported yet. */
+  /** A node that has just started. Its health checks have not set their node attributes yet. */
   readonly silent?: string;
-  /** The nodes whose attributes are updated. */
+  /** The nodes whose node attributes must be updated in the CIB before the next simulation. */
   readonly updated?: readonly string[];
 }
 
 /**
- * Adapts cib.xml to a Pacemaker version, as migrate.sh would. From 3.0.2 on, crm_verify rejects the old name of the
- * fencing property.
- * Comments are removed, because they quote the configuration and could confuse the text searches of the simulation.
+ * Prepares cib.xml for the installed Pacemaker version. From 3.0.2 on, stonith-enabled is renamed to fencing-enabled,
+ * as migrate.sh would do, because crm_verify rejects the old name.
+ * XML comments are removed, because they quote keepalived.conf and could confuse later text searches in the CIB.
  */
 export function adaptCibToVersion(version: string, cib: string): string {
   const bare = cib.replace(/\s*<!--[\s\S]*?-->/g, '');
@@ -114,9 +117,10 @@ export function adaptCibToVersion(version: string, cib: string): string {
 }
 
 /**
- * Simulates a cluster with crm_simulate, passing the status from one CIB file to the next. Only the scheduler runs, so
- * neither resource agents nor root are needed.
- * Each state is simulated only once. After the first start, independent groups get separate CIB files.
+ * Simulates a cluster with crm_simulate. The CIB that one run writes is the input of the next run. Only Pacemaker's
+ * scheduler runs, so neither resource agents nor root are needed.
+ * To save time, results are cached, and independent resource groups get separate CIB files after the cluster has
+ * started.
  */
 export class CrmSimulation implements Scheduler {
   private readonly place: { readonly run: RunProgram; readonly directory: string };
@@ -127,7 +131,7 @@ export class CrmSimulation implements Scheduler {
   private fileCount = 0;
 
   /**
-   * @param cib the cluster configuration, whose nodes and status are replaced
+   * @param cib the CIB to simulate. The simulation replaces its nodes and status sections.
    * @param place the function that runs programs, and the directory for temporary files
    */
   constructor(cib: string, { plan, elections }: VerificationSubject, place: CrmSimulation['place']) {
@@ -166,7 +170,9 @@ export class CrmSimulation implements Scheduler {
     return { conditions, placements, early, parts };
   }
 
-  /** Returns the state of one part, given the CIB and the placements of the whole cluster. */
+  /**
+   * Extracts the CIB and the resource placements of some independent resource groups from those of the whole cluster.
+   */
   private extractPart(plan: Plan, wholeCib: string, placements: PacemakerState['placements']): PartState {
     const cib = keepResourcesOf(wholeCib, plan);
     const ids = new Set(plan.resources.map(({ id }) => id));
@@ -188,7 +194,7 @@ export class CrmSimulation implements Scheduler {
     { quorate }: { quorate: boolean },
   ): Promise<PacemakerState> {
     const conditions = this.running.applyEvent(before, event);
-    // A change on a node that is down has no effect until the node returns.
+    // A check that fails or recovers on a node that is down has no effect until the node is back online.
     if ('object' in event && conditions.away.has(event.node) && quorate) {
       const { early: _, ...same } = before;
       return { ...same, conditions };
@@ -205,8 +211,8 @@ export class CrmSimulation implements Scheduler {
   }
 
   /**
-   * Simulates again until the state is stable. Services that move with a group change check results, which can move
-   * groups in turn.
+   * Repeats the simulation until no resource moves any more. When a service moves with its resource group, the checks
+   * of that service change their results, which can move further groups.
    */
   private async settleServices(
     state: SimulatedState,
@@ -229,14 +235,14 @@ export class CrmSimulation implements Scheduler {
     change: Change,
   ): Promise<SimulatedState> {
     const parts: PartState[] = [];
-    // The parts are simulated sequentially, because the caller already runs one scenario per processor.
+    // Simulate the independent resource groups one after another. The caller already runs one scenario per processor.
     for (const state of before.parts) parts.push(await this.settlePart(state, conditions, change));
     return { conditions, parts, placements: new Map(parts.flatMap(({ placements }) => [...placements])) };
   }
 
   /**
-   * Simulates one change for one part of the cluster. The result depends only on the previous placements and on the
-   * scheduler's input, so it is cached under those.
+   * Simulates one change, such as a node failure, for one set of independent resource groups. The result is cached,
+   * keyed by the previous resource placements and the input of the scheduler.
    */
   private settlePart(
     { part, file: from, placements }: PartState,
@@ -271,8 +277,8 @@ export class CrmSimulation implements Scheduler {
 
   /** Runs crm_simulate on a CIB. Returns the resulting placements, and the file that contains the resulting CIB. */
   private async simulate(cib: string, plan: Plan, injected: readonly string[] = [], quorate = true) {
-    // Pacemaker 2.1.5 does not let --quorum override have-quorum="0" in the file, so the attribute is set only when
-    // quorum is lost.
+    // Write have-quorum="0" into the CIB only if quorum is lost. Pacemaker 2.1.5 does not let the option --quorum
+    // override that value.
     const file = this.writeStateFile(quorate ? cib : cib.replace(/ have-quorum="[^"]*"/, ' have-quorum="0"'));
     const words = ['-x', file, ...injected, `--quorum=${quorate ? 1 : 0}`, '-S', '-O', file];
     const output = await this.place.run('crm_simulate', words);
