@@ -220,7 +220,7 @@ export async function readCompanionFile(
   const found = report(companionFindings.foundByItself, {
     summary: `${name} was found and is used`,
     detail: `It is in the common directory of the given configurations${isEmpty ? ', and is empty' : ''}.`,
-    help: 'use --companion FILE to read another file, or --no-companion to read none',
+    help: 'no action is needed; --companion FILE would read another file, and --no-companion none',
   });
   return {
     path,

@@ -102,7 +102,7 @@ const cluster: OptionRows = {
     quorumPolicies,
   ],
   '--fencing <kind>': [
-    'none turns fencing off, even if kp2pcm.yaml has fence devices or needs them (default: fencing as set in kp2pcm.yaml)',
+    'none: use no fencing, even with fence devices or a shared disk in kp2pcm.yaml (default: fencing as set in kp2pcm.yaml)',
     ['none'],
   ],
   '--manage-services': 'let Pacemaker run the services that track scripts check or notify scripts start',

@@ -141,7 +141,7 @@ export function describeClusterLayout(plan: Plan): string {
     return `The new cluster is active/passive: ${work} is active, and ${wait} is passive.`;
   const when = `When a failed node recovers, its resource groups ${back}`;
   if (spare.length > 1)
-    return `The new cluster is N+M: ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
+    return `The new cluster has several passive nodes (N+M): ${work} ${working.length === 1 ? 'is' : 'are'} active, and ${wait} are passive. ${when}.`;
   // A cluster in which only some groups fail back is neither N-to-1 nor N+1.
   const layout = isMixed ? 'In the new cluster,' : `The new cluster is ${returns ? 'N-to-1' : 'N+1'}:`;
   return `${layout} ${work} are active, and ${wait} is passive. ${when}.`;

@@ -27,7 +27,10 @@ function explainPolicy(
 ) {
   if (quorumPolicy === 'ignore')
     return {
-      partition: `If the nodes lose contact, every partition activates all VIPs (split brain)${comparison}. When contact is restored, each VIP stays on only one node.`,
+      partition:
+        fencing === 'devices'
+          ? 'If the nodes lose contact, every partition tries to fence the others, even a single node. The fastest partition holds the VIPs. If they are equally fast, all nodes may be fenced.'
+          : `If the nodes lose contact, every partition activates all VIPs (split brain)${comparison}. When contact is restored, each VIP stays on only one node.`,
       singleNodeStart: 'A node that starts alone activates the VIPs, as with Keepalived.',
     };
   const majority = majorityOf(nodeCount);
@@ -56,12 +59,16 @@ function explainPolicy(
  * a single node can still hold the VIPs.
  */
 export function describeMajorityRequirement(
-  { quorumPolicy }: Pick<ClusterSettings, 'quorumPolicy'>,
+  { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
 ): string {
   if (nodeCount < 3 || !['stop', 'demote'].includes(quorumPolicy)) return '';
   const majority = majorityOf(nodeCount);
-  return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. To keep that behaviour, run kp2pcm with \`--quorum ignore\`.`;
+  const advice =
+    fencing === 'devices'
+      ? 'Keep this rule: without it, nodes that lose contact could all fence each other.'
+      : 'To keep that behaviour, run kp2pcm with `--quorum ignore`.';
+  return `If fewer than ${majority} of the ${nodeCount} nodes are up, all VIPs are down. With Keepalived, one node was enough. ${advice}`;
 }
 
 const majorityOf = (nodeCount: number) => Math.floor(nodeCount / 2) + 1;

@@ -240,6 +240,7 @@ function reportDecisions(plan: Plan) {
     /** Problems that the existing Keepalived setup already has. */
     faults,
     minority,
+    managesUnits: plan.resources.some((one) => one.kind === 'primitive' && one.agent.startsWith('systemd:')),
     unstopped,
     manual,
     stepsAfter,

@@ -40,7 +40,7 @@ export function proposeStorage(instance: string, found: FoundStorage, hasServer:
       ? describeExampleValues(serverDisk)
       : ['No notify script mounts a disk. If the data is on a shared disk, add the key filesystem.']),
     ...(exports.length > 0
-      ? []
+      ? describeNewFsids(exports)
       : [
           'The export is an example, because /etc/exports is not among the given files. Copy the real ones from exportfs -s, with their fsid.',
         ]),
@@ -87,6 +87,17 @@ function describeDisk(disk: Partial<MountEntry>): string[] {
   const options = (disk.options?.split(',') ?? []).filter((option) => !bootOptions.test(option)).join(',');
   const values = Object.entries({ device, directory, type, options }).filter(([, value]) => value !== '');
   return ['filesystem:', ...indent(values.map(([key, value]) => `${key}: ${quoteYaml(value)}`))];
+}
+
+/** Returns a remark for each exported directory that has no fsid yet, because a new fsid affects connected clients. */
+function describeNewFsids(exports: readonly ExportEntry[]): string[] {
+  const directories = new Set(exports.map(({ directory }) => directory));
+  for (const { directory, options } of exports)
+    if (/(?:^|,)fsid=/.test(options)) directories.delete(directory);
+  return [...directories].map(
+    (directory) =>
+      `The fsid of ${directory} is new. Connected clients may have to mount the export again, so add the fsid to /etc/exports in a maintenance window before the migration.`,
+  );
 }
 
 /** Returns the YAML lines of the exports. A directory keeps its fsid, or gets an unused number if it has none. */

@@ -85,7 +85,7 @@ pin_groups() { # GROUP...
       <expression id='$id-node' attribute='#uname' operation='ne' value='$owner'/></rule></rsc_location>"
   done
   if [[ -z $constraints ]]; then return 0; fi
-  run_described "pin $* to their current nodes with temporary constraints (kp-cutover-*)" \
+  run_described "keep the VIPs of $* where they are, with temporary constraints (kp-cutover-*)" \
     cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>$constraints</constraints>"
 }
 

@@ -18,7 +18,7 @@ usage: bash migrate.sh [OPTION]...
   --cutover METHOD        ignored; accepted for compatibility with earlier releases
   --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
   --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
-  --rollback FILE         use this rollback script of the same plan instead of writing rollback.sh
+  --rollback FILE         copy FILE to the nodes as their rollback.sh; it must belong to the same plan
   --no-rollback           do not write rollback.sh beside this script, and allow the cutover without one
   --help                  show this help
 END

@@ -13,7 +13,7 @@ usage: bash rollback.sh [OPTION]...
   --yes               do not ask for confirmation
   --help              show this help
 
-By default, a cluster that migrate.sh created is stopped and disabled at boot, unless a node is left out.
+By default, the script stops and disables a cluster that migrate.sh created. With --without, the cluster keeps running.
 END
 }
 

@@ -120,6 +120,13 @@ describe('the translation', () => {
 });
 
 describe('kp2pcm init', () => {
+  it('says that an fsid is new if /etc/exports has none', () => {
+    const draftWith = (options: string) =>
+      initCompanion(pairWith([tracked, ...mounting], { '/etc/exports': `/data *(${options})\n` })).text;
+    expect(draftWith('rw')).toContain('The fsid of /data is new.');
+    expect(draftWith('rw,fsid=7')).not.toContain('is new.');
+  });
+
   it('proposes the services of the example in docs/nfs.md', () => {
     const fixture = cases.find(({ name }) => name === 'companion/nfs-three-nodes');
     if (!fixture) throw new Error('no fixture');

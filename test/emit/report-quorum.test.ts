@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainQuorum } from '../../src/emit/report-quorum.ts';
+import { describeMajorityRequirement, explainQuorum } from '../../src/emit/report-quorum.ts';
 
 test.each([
   ['ignore', 2, /every partition activates all VIPs/, /starts alone activates the VIPs/],
@@ -18,3 +18,13 @@ test.each([
     expect(story.singleNodeStart).toMatch(singleNodeStart);
   },
 );
+
+test('with fencing, the report neither recommends --quorum ignore nor promises that a split brain heals', () => {
+  const advice = (fencing: 'devices' | 'none') =>
+    describeMajorityRequirement({ quorumPolicy: 'stop', fencing }, 3);
+  expect(advice('none')).toContain('--quorum ignore');
+  expect(advice('devices')).not.toContain('--quorum ignore');
+  expect(explainQuorum({ quorumPolicy: 'ignore', fencing: 'devices' }, 3).partition).toContain(
+    'fence the others',
+  );
+});

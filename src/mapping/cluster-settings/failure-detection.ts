@@ -149,7 +149,7 @@ function assignTimerOutcomes(
     ...instances.map(({ version }) => version.from),
     globals.vrrpVersion.from,
   ]);
-  const reason = `This line helped to set the time after which an unresponsive node is considered failed. Corosync's token timeout now sets that time: ${tokenMs} ms for the whole cluster.`;
+  const reason = `This line no longer affects when an unresponsive node is considered failed. Corosync's token timeout now sets that time: ${tokenMs} ms for the whole cluster.`;
   return [
     ...assignOutcome(timers, fidelity, reason, defaultWorkaroundOf(['vrrp_instance', 'advert_int'])),
     ...assignOutcome(

@@ -42,7 +42,7 @@ function setFencingMode(to: 'none' | 'devices', why: string, at: Span | undefine
 }
 
 function disableFencing({ options }: RuleContext, settingAt: Span | undefined): Contribution {
-  const why = 'no fencing device is configured; with fencing on and no device, Pacemaker starts nothing';
+  const why = 'fencing is off, because no fencing device is configured';
   const isExplicit = settingAt !== undefined || options.fencing === 'none';
   const unsafe = (options.companion?.services ?? []).filter(hasSingleWriterData);
   const warning = report(pacemakerFindings.fencingOff, {
@@ -249,6 +249,6 @@ function chooseQuorumPolicy(context: RuleContext): Choice {
   }
   const why = areTwo
     ? 'two nodes with fencing: the node that fences the other continues (two_node); after both were down, nothing starts until they are in contact (wait_for_all)'
-    : 'a majority is needed: a node without quorum stops its VIPs, whereas with Keepalived an isolated node took them over';
+    : 'a node that is cut off from the majority stops its VIPs, whereas with Keepalived it took them over';
   return { policy: 'stop', why, fidelity: 'approximate' };
 }

@@ -43,7 +43,7 @@ function assignServiceOutcomes(
   return definitions.flatMap((definition) =>
     assignDefinitionOutcomes(definition, {
       fate: 'approximate',
-      reason: `The cluster runs ${unit} itself, as the resource ${id}, ${where}. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
+      reason: `Pacemaker runs ${unit} ${where}, as the service ${id} of the cluster. It starts, restarts and stops the service, whereas the check only tested whether it was running.`,
       wayOut: left,
       lines: {
         script: `The resource ${id} is the service that this line checked.`,
@@ -127,7 +127,7 @@ function reportCheckBecomesService(
     at: definitions[0]?.directive.span,
     help: isGuess
       ? `verify the name of the unit with systemctl status ${unit} on ${nodes}, and disable it there. If the name is wrong, make the check test the right unit with systemctl is-active`
-      : `disable ${unit} in systemd on ${nodes}, without stopping it`,
+      : `disable ${unit} in systemd on ${nodes}, without stopping it, at the point that MIGRATION.md names`,
   });
 }
 
@@ -202,7 +202,7 @@ function describeHowToClone({ service: { name, what, found }, unit }: AskedServi
   if (what.kind === 'ganesha')
     return `make the disk of ${name.value} a separate service in kp2pcm.yaml, and give ${name.value} \`agent: systemd:nfs-ganesha\` and \`clone: true\``;
   return what.kind === 'nfs'
-    ? `replace the \`nfs\` of ${name.value} with separate services for the disk, the exports and the server, as in docs/companion.md. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
+    ? `replace the block services.${name.value}.nfs in kp2pcm.yaml with three services: the disk, the exports and the server. Give the server \`agent: systemd:nfs-server\` and \`clone: true\``
     : `replace \`follows\` with \`clone: true\` for ${name.value} in kp2pcm.yaml`;
 }
 
@@ -243,7 +243,7 @@ function replaceCheckWithGroupMember(found: AskedService, isSpeaking: boolean): 
     diagnostics: [
       report(pacemakerFindings.checkCovered, {
         summary: `the service ${formatServiceName(service)} replaces ${name}`,
-        detail: `${id} runs only together with the VIPs of ${instance}, so the check is not used for them. ${failing} If no node can run ${id}, ${withoutService}.`,
+        detail: `The check is no longer used for ${instance}, because Pacemaker monitors ${id} itself on the node that holds the VIPs. ${failing} If no node can run ${id}, ${withoutService}.`,
         at: definitions[0]?.directive.span,
       }),
       ...(isTold ? [reportMissingNotification(found)] : []),

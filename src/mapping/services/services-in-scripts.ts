@@ -180,7 +180,7 @@ export const serviceInScript: Rule = {
       const inFiles = scripts.filter(({ argv }) => scriptFileOf(argv) !== undefined);
       const step: ManualStep = {
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
-        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node. Remove all commands that start, stop, mount or unmount any part of ${names.join(', ')}. The cluster does this work, and the scripts still run.`,
+        instruction: `Check ${[...new Set(inFiles.map(({ argv }) => scriptFileOf(argv)))].join(', ')} on every node. Remove all commands that start, stop or restart ${names.join(', ')}, or that mount or unmount a disk for it. Put them back before a rollback. The cluster does this work, and the scripts still run.`,
         when: 'before',
         from: placesOf(inFiles.map(({ from }) => from)),
       };
