@@ -54,7 +54,9 @@ const compatibilityParts: Readonly<Record<string, string>> = {
 /** The small Python programs that agents embed, keyed by the name in `$(cat parts/NAME.py)`. */
 const programs: Readonly<Record<string, string>> = { announce, 'as-shown': asShown };
 
-/** Replaces each reference to a part with its text, because an agent is installed as a single file. */
+/**
+ * Replaces each line such as `. parts/NAME.sh` with that file's text, because an agent is installed as a single file.
+ */
 function inlineParts(text: string): string {
   return text
     .replace(/^\. parts\/(.+)\.sh\n\n?/gm, (_, name) => `${parts[name]}\n`)
@@ -67,10 +69,13 @@ function createAlias(name: string): string {
   return `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${name}.\n\n. "\${0%/*}/${name}"\n`;
 }
 
-/** Only the resources of earlier releases use these names of the VIP agent. */
+/** `address` and `addresses` are old names of the agent `vip`. Clusters created by earlier releases still use them. */
 const earlierAgentNames = { address: createAlias('vip'), addresses: createAlias('vip') } as const;
 
-/** Returns the agent that an alias loads, which must be installed with it. Returns undefined for other agents. */
+/**
+ * Some agents are aliases that only load another agent. Returns that other agent, which must be installed too, or
+ * undefined if the given agent is not an alias.
+ */
 export function agentBehind(name: AgentName): AgentName | undefined {
   return /^\. "\$\{0%\/\*\}\/([\w-]+)"/m.exec(agentText[name])?.[1] as AgentName | undefined;
 }
@@ -101,7 +106,10 @@ export function agentPath(name: AgentName): string {
   return `/usr/lib/ocf/resource.d/kp2pcm/${name}`;
 }
 
-/** The path of the watcher, which passes kernel events to the agents. They start it only if this file exists. */
+/**
+ * The path of the watcher daemon, which passes kernel events to the agents. The agents start it only if it is
+ * installed.
+ */
 export const watcherPath = '/usr/lib/ocf/resource.d/kp2pcm/watcher.py';
 
 /** The mail alert is installed beside Pacemaker's sample alerts, where the user hacluster can run it. */

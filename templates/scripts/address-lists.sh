@@ -1,4 +1,4 @@
-# Registers each VIP of a shared resource under its own ID, RESOURCE/ADDRESS, so that other parts can treat it alone.
+# Gives each VIP of a resource with several VIPs its own ID, RESOURCE/ADDRESS, so that it can be checked separately.
 register_vip_list() { # RESOURCE ADDRESS/LENGTH[%INTERFACE[:LABEL]]...
   local entry id node interface
   for entry in "${@:2}"; do

@@ -5,7 +5,7 @@ print_planned_vips() {
   done
 }
 
-# Prints each INTERFACE/PREFIX with which the node has the VIP and which differs from the plan.
+# Prints each INTERFACE/PREFIX on which the node has the VIP, except for the one that the plan specifies.
 list_wrong_interfaces() { # RESOURCE NODE
   local place
   for place in ${facts["$2 has $1"]:-}; do

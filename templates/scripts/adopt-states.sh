@@ -7,7 +7,7 @@ adopt_notify_states() {
   for id in "${planned_ids[@]}"; do
     owner=${active_node[${plan["group $id"]:-none}]:-}
     if [[ ${plan["agent $id"]:-} != ocf:kp2pcm:notify || -z $owner ]]; then continue; fi
-    # In a change, a resource of the earlier plan already has its state. After a rollback, the same ID has none.
+    # When a running cluster is updated, existing notify resources already know their state. After a rollback none does.
     if [[ $changing == yes && " $earlier_ids " == *" $id "* ]]; then continue; fi
     for node in "${nodes[@]}"; do
       state=BACKUP

@@ -1,6 +1,6 @@
 # Old releases of Pacemaker cannot safely migrate a resource that has allow-migrate.
 
-# Removes allow-migrate from the plan's resources if any node has such a release, because any node can become the DC.
+# Removes allow-migrate from the plan's resources if any node has a Pacemaker that mishandles it. Any node can be DC.
 disable_unsafe_migration() { # FILE
   local node_output setting
   setting=$(IFS='|' && printf '%s' "${planned_ids[*]//./\\.}")

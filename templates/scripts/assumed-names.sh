@@ -3,8 +3,8 @@
 hooks[more_usage]+=' describe_peer_option'
 hooks[after_options]+=' name_assumed_nodes'
 
-# The names in the state file are assigned in their recorded order only if the first page still has these names and
-# clues.
+# Node names that an earlier run has saved keep their order only if the script's header still has these names and the
+# same addresses and priorities in ASSUMED.
 names_as_written="${nodes[*]} ${ASSUMED[*]}"
 
 describe_peer_option() {
@@ -16,7 +16,7 @@ name_assumed_nodes() {
   if ((${#ASSUMED[@]} == 0)); then validate_option peer "${nodes[*]}" && return 0; fi
   { read -ra recorded && read -r recorded_for; } 2>/dev/null <"$WORK_DIR/node-names" || true
   find_this_node
-  # Nodes that were named on the command line of kp2pcm keep their names. The others leave a gap in this list.
+  # Nodes named on kp2pcm's command line keep their names. Nodes with an assumed name get an empty entry in `given`.
   for entry in "${ASSUMED[@]%% *}"; do given[${entry#NODE} - 1]=; done
   read -ra names <<<"$(list_unique_words "${this_node:-$(uname -n)} ${peers//,/ } ${given[*]}")"
   if ((${#recorded[@]} == ${#nodes[@]})) &&
@@ -24,8 +24,8 @@ name_assumed_nodes() {
     if [[ $recorded_for == "$names_as_written" ]]; then set_node_names "${recorded[@]}" && return 0; fi
     names=("${recorded[@]}")
   fi
-  # Names that come from file names or from an edit are kept. The invented names node1, node2 are kept only if they
-  # resolve.
+  # Node names that come from file names, or that the user has edited in, are kept. The default names node1 and node2
+  # are kept only if they resolve.
   if [[ -z $peers && -n $this_node ]] &&
     { [[ " ${nodes[*]/#"$this_node"/}" != *' node'[0-9]* ]] || getent hosts "${nodes[@]}" >/dev/null; }; then return 0; fi
   if ((${#names[@]} < ${#nodes[@]})) && [[ -z $peers && -t 0 ]]; then
@@ -44,8 +44,8 @@ list_unique_words() { # "WORD..."
   awk '{ for (at = 1; at <= NF; at++) if (!seen[$at]++) printf "%s%s", (at > 1 ? " " : ""), $at }' <<<"$1"
 }
 
-# Assigns a name to a variable if the variable's clue matches only that node. The other variables get the remaining
-# names in order, so without a clue the translated file is assumed to be this machine's.
+# Assigns the real node names to NODE1, NODE2 and so on. A variable gets the name of the only node that has its address
+# or priority. The rest are assigned in order, this machine first, as the presumed source of the translated file.
 match_node_names() { # "NAME..." GIVEN-NAME-OR-GAP...
   local entry variable clue found index free=" $1 " names=("${@:2}")
   # shellcheck disable=SC2086 # one word for each name

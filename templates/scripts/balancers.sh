@@ -1,9 +1,9 @@
 # This part keeps the IPVS services of the load balancers running after Keepalived has stopped.
 
-# This unit runs Keepalived without VRRP to check the real servers. Plans that use ldirectord do not have it.
+# The checker is a systemd unit that runs Keepalived without VRRP to check real servers. ldirectord plans lack it.
 CHECKER_UNIT=keepalived-checker.service
 
-# The checker starts only after Keepalived has been killed, because starting its unit would stop Keepalived's.
+# keepalived-checker.service starts only after Keepalived has been killed, because it would stop keepalived.service.
 hooks[when_managed]+=' start_checkers'
 
 start_checkers() {
@@ -18,8 +18,8 @@ node_start_checker() { # CHECKER-UNIT
   node_exclude_failed_servers systemctl start "$1"
 }
 
-# A starting Keepalived adds every real server until its checks fail. This function starts it, and sets the weight of
-# each server that was missing from a working service to 0. The checker soon removes such a server. In case the server
+# Starts Keepalived without sending traffic to failed real servers. Keepalived first adds every real server to IPVS, so
+# each server that was missing from a working service gets the weight 0 until its check removes it. In case the server
 # has just recovered, a timer restores its weight after five minutes.
 node_exclude_failed_servers() { # START-COMMAND...
   local known new spared='' pid file patience=100
@@ -57,7 +57,7 @@ node_restore_weights() { # LINES-OF-IPVSADM
   done <<<"$1"
 }
 
-# Without the checker, a failed real server would keep getting connections.
+# Checks that keepalived-checker.service runs. Without it, a failed real server would keep getting connections.
 hooks[more_checks]+=' check_checkers'
 
 check_checkers() {
@@ -89,8 +89,8 @@ stop_balancers() {
   done
 }
 
-# Kills the checker and removes its files. All of its processes are suspended first. If only the parent died, its child
-# would remove the IPVS services that Keepalived is about to take over.
+# Kills keepalived-checker.service and removes its files. All of its processes are suspended first. If only the parent
+# died, the child would remove the IPVS services that Keepalived is about to take over.
 node_remove_checker() { # CHECKER-UNIT FILE...
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then

@@ -2,8 +2,8 @@
 
 # `changing` is yes if an earlier run, of this plan or another, has completed the cutover.
 changing=no
-# These hold the nodes that leave the cluster, the CIB file of the earlier plan, the resources that Pacemaker must
-# forget without stopping them, and the systemd units among those resources.
+# When a new plan replaces an earlier one, these hold the nodes that leave the cluster, the earlier plan's CIB file, the
+# resources that are removed from the CIB without being stopped, and the systemd units among those resources.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
 find_earlier_plan() {
@@ -40,7 +40,7 @@ show_change() {
     if [[ " ${nodes[*]} " == *" $node "* ]]; then continue; fi
     if [[ -d $WORK_DIR/backup/$node ]] || grep -qsx "$node" "$WORK_DIR/added-nodes"; then leaving_nodes+="$node "; fi
   done
-  # This plan is applied to the same base configuration as the earlier plan, so that the two results can be compared.
+  # The new plan is applied to the CIB from before the migration, like the earlier plan, so that both can be compared.
   cp "$WORK_DIR/new.xml" "$NEW_CIB"
   CIB_file=$NEW_CIB cibadmin --replace --scope configuration --xml-file "$WORK_DIR/before.xml"
   inspect_existing_cluster "$WORK_DIR/before.xml" "$leaving_nodes"
@@ -77,14 +77,14 @@ print_plan_function() { # SCRIPT
   sed -n '/^plan() {$/,/^}$/p' "$1"
 }
 
-# Writes first.xml and next.xml, the two configurations that the cluster gets in turn. The first one pins the groups,
-# because a new check reports on one node before the others and could cause a move.
+# Writes first.xml and next.xml, the two CIBs that are loaded in turn to update the cluster. first.xml pins the groups
+# to their nodes, because a new check reports on one node before the others and could cause a move.
 compare_with_cluster() {
   local kind text group address id node file
   local -A place=()
   collect_node_facts
   cibadmin --query >"$scratch/live.xml"
-  # The pattern matches new.xml, and planned.xml if an interrupted run has left it.
+  # [np]*.xml matches the earlier plan's CIB, new.xml, and also planned.xml if an interrupted run has left it.
   merge_plans "$scratch"/{live,first,next,planned}.xml "$WORK_DIR"/[np]*.xml >"$scratch/merge-output"
   while read -r kind text; do
     case $kind in
@@ -99,7 +99,7 @@ compare_with_cluster() {
         # After an interrupted run, the VIP can be on both its old and its new node.
         if [[ $node == *' '* ]]; then node=${pacemaker["runs ${id%%/*}"]:-${node%% *}}; fi
         if [[ -z $node || ${place[$group]:-} == "$node" ]]; then continue; fi
-        # If several groups merge into one, it starts on the node where it will finally run.
+        # If the new plan merges groups that run on different nodes, the merged group starts on its final node.
         if [[ -z ${place[$group]:-} || -z ${plan["stays $group"]:-} && $node == "$(find_preferred_node "$group")" ]]; then
           place[$group]=$node
           set_active_node "$group" "$node"
@@ -193,8 +193,8 @@ apply_change() {
   distribute_state
 }
 
-# Applies the change as a patch. If the configuration was changed in the meantime, the cluster rejects the patch and it
-# is computed again. num_updates is refreshed, because it also counts status changes and Pacemaker 3.0.2 checks it.
+# Updates the CIB with a patch. If the configuration has changed meanwhile, the cluster rejects the patch and it is
+# computed again. The patch gets the current num_updates, which status changes also raise and Pacemaker 3.0.2 checks.
 apply_cib_patch() { # first|next
   local updates
   for _ in {1..5}; do
@@ -212,7 +212,7 @@ apply_cib_patch() { # first|next
   die "Pacemaker has refused the change. See above."
 }
 
-# Enables the units that leave the cluster if they were enabled before the migration. They keep running.
+# Re-enables the systemd units that the cluster no longer runs, if enabled before the migration. They keep running.
 return_units_to_systemd() {
   local unit node
   for unit in $left_units; do

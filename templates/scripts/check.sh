@@ -73,7 +73,7 @@ print_brief_status() {
   echo "OK - ${#resources[@]} addresses, ${#nodes[@]} nodes"
 }
 
-# The check.sh of an earlier plan would report the changes of a later plan as failures.
+# Exits if the cluster has another plan than this check.sh, which would report the differences as failures.
 refuse_other_plan() {
   local message
   find_newest_state

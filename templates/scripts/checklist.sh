@@ -86,7 +86,7 @@ get_check_state() { # ATTRIBUTE-OR-SERVICE NODE
   esac
 }
 
-# Reports each health check on each node. A check that is healthy nowhere, or is required and has no standby, fails.
+# Reports each health check on each node. It must be healthy on one node, or on two if the VIPs cannot run without it.
 check_tracked_health() {
   local item name node state able places patience=${patience:-10}
   for item in ${plan[watched]}; do
@@ -125,7 +125,7 @@ check_cluster() {
   report_check "all nodes are online: ${nodes[*]}" "not all of ${nodes[*]} are online" are_all_nodes_online
   for node in "${nodes[@]}"; do
     state=${pacemaker["node $node"]:-}
-    # Ending maintenance mode is not advised, because it may stop a VIP whose checks fail everywhere.
+    # The message does not advise ending maintenance mode, which would stop a VIP whose checks fail on every node.
     case $state in
       standby) not_ok "$node is on standby, so nothing can move there (pcs node unstandby $node)" ;;
       maintenance) not_ok "$node is in maintenance mode, so nothing can move to it or away from it" ;;
@@ -176,7 +176,7 @@ check_constraints() {
       say "note    ${end:+until $end }a manual move $text. To undo it: crm_resource --clear --resource $resource"
     elif [[ $score == *INFINITY && $score != "$planned" && " ${nodes[*]} " == *" $node "* ]]; then
       if [[ -n ${plan["avoids $resource $node"]:-} ]]; then continue; fi
-      # The constraint may have replaced the plan's score for that node, so the advice restores the score.
+      # A manual constraint may have replaced the plan's score for the node, so the suggested command restores it.
       say "note    a constraint that is not from the plan $text. To undo it: pcs constraint delete" \
         "$id${planned:+; pcs constraint location $resource prefers $node=$planned}"
     fi
@@ -187,7 +187,7 @@ check_constraints() {
     /<rsc_location .*\/>|<\/rsc_location>/ { print found, end }')
 }
 
-# A cluster that does not start at boot is a failure only if migrate.sh created it. Otherwise that may be intended.
+# Checks what starts at boot. A disabled cluster may be intended, so it is a failure only if migrate.sh created it.
 check_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do

@@ -1,6 +1,6 @@
-# `state` is none, there (all nodes are members), partial (the other nodes have no cluster) or foreign. `text` explains
-# it. `inside` and `missing` list the nodes with and without a cluster, and `spare` those whose cluster may be
-# destroyed.
+# Describes the existing cluster. `state` is none, there (all nodes are members), partial (the other nodes have no
+# cluster) or foreign (the nodes' clusters differ), and `text` explains it to the user. `inside` and `missing` list the
+# nodes with and without a cluster. `spare` lists the nodes whose unused cluster may be destroyed.
 declare -A cluster=([state]='' [text]='' [inside]='' [missing]='' [spare]='')
 password=
 auth_command=() setup_command=()
@@ -9,14 +9,14 @@ declare -A links_of=() # Maps each node to its `addr=` arguments for pcs.
 
 assume_no_cluster() { cluster[state]=none; }
 
-# A cluster that has resources is never treated as Debian's default cluster or as an unfinished one.
+# Finds the nodes' existing cluster. Debian's default cluster or an unfinished one is replaced only if it is empty.
 find_cluster() {
   local node name
   collect_node_facts
   cluster[inside]='' cluster[missing]='' cluster[spare]=''
   for node in "${reachable_nodes[@]}"; do
     name=${facts["$node cluster"]:-}
-    # Debian's packages start this one-node cluster when they are installed.
+    # Debian's packages start a one-node cluster named `debian` when they are installed.
     if [[ "$name ${facts["$node member"]:-} ${facts["$node address"]:-}" == 'debian node1 127.0.0.1' &&
       -z ${facts["$node resource"]:-} ]]; then
       cluster[spare]+="$node "
@@ -51,7 +51,7 @@ find_cluster() {
   fi
 }
 
-# False also if a member has lost its corosync.conf. The other nodes still list it, so pcs cannot add it.
+# True if all nodes with a corosync.conf form one cluster, and no member has lost that file (pcs could not add it).
 is_one_cluster() { # NAME
   local node inside=${facts["${cluster[inside]%% *} member"]}
   for node in ${cluster[inside]}; do
@@ -133,7 +133,7 @@ create_cluster() {
   write_state_file making-cluster "$CLUSTER_NAME $TOKEN 0"
   if ! run "${setup_command[@]::4}" "${words[@]}"; then
     find_cluster
-    # If pcs has left nothing behind, a cluster that the next run finds is not ours.
+    # pcs has created nothing, so the marker is removed: a cluster that the next run finds was made by someone else.
     if [[ -z ${cluster[inside]}${cluster[spare]} ]]; then remove_state_files making-cluster; fi
     # On busy machines, pcs can time out although the cluster has been created.
     if [[ ${cluster[state]} != there ]]; then die "pcs failed to create the cluster. See above."; fi
@@ -159,7 +159,7 @@ add_missing_nodes() {
     links=${links_of[$node]:-${address:+addr=$address}}
     first=${links%% *}
     authenticate_nodes "$member" pcs host auth "$node" ${first:+"$first"} -u hacluster
-    # Otherwise Keepalived would start beside Pacemaker at the next boot of the new node.
+    # Keepalived is disabled on a joining node, or it would start beside Pacemaker at the next boot.
     if [[ $changing == yes ]]; then run on_node "$node" systemctl disable "$KEEPALIVED_UNIT"; fi
     if [[ $dry_run == no ]]; then printf '%s\n' "$node" >>"$WORK_DIR/added-nodes"; fi
     # shellcheck disable=SC2086 # one word for each link
@@ -189,7 +189,7 @@ step_cluster() {
     marks=${facts["$this_node marks"]:-}
     write_state_file made-cluster "${marks##* }"
   fi
-  # The marker is removed, so that a cluster that somebody else creates later is not mistaken for ours.
+  # The state file making-cluster is removed, so that a cluster that somebody creates later is not mistaken for ours.
   remove_state_files making-cluster
   # A rollback may have stopped and disabled the cluster that an earlier run created.
   if is_our_cluster && ! on_nodes "${nodes[*]}" systemctl is-active --quiet pacemaker.service; then
@@ -212,7 +212,7 @@ step_cluster() {
       run pcs cluster enable --all ||
         die "Neither the cluster nor Keepalived would start at boot after the cutover. See above."
     else
-      # Some administrators start their cluster manually on purpose, so this setting is left alone.
+      # An existing cluster is not enabled at boot, because some administrators start it manually on purpose.
       warn "Neither the cluster nor Keepalived will start when $node boots. Run: pcs cluster enable $node"
     fi
   done
@@ -224,8 +224,8 @@ lacks_link_timers() {
   [[ -n $timer && -e $file ]] && ! grep -q "knet_${timer/=/: }" "$file"
 }
 
-# Updates the token, link timers and node addresses if migrate.sh created the cluster. For any other cluster, it only
-# warns of a longer token. A failover takes about 2.2 times the token.
+# Updates Corosync's token timeout, link timers and node addresses if migrate.sh created the cluster. For any other
+# cluster, it only warns if the token timeout is longer than planned. A failover takes about 2.2 times that timeout.
 update_corosync_settings() {
   local token node address names=()
   token=$(corosync-cmapctl -g runtime.config.totem.token 2>/dev/null | awk '{ print $NF }') || true
@@ -256,7 +256,7 @@ node_set_links() { # "NODE=ADDRESS..." NAME=VALUE...
   local file=/etc/corosync/corosync.conf new=$1 lines
   shift
   lines=$(printf '        knet_%s\n' "${@/=/: }")
-  # awk reads the file twice. The first pass finds the links, and which of them have a section.
+  # awk reads corosync.conf twice. The first pass finds the links, and which of them have an `interface` section.
   awk -v lines="$lines" -v names="$new" '
     BEGIN { count = split(names, pair, /[ =]/); for (i = 1; i < count; i += 2) address[pair[i]] = pair[i + 1] }
     NR == FNR && $1 ~ /^ring[0-7]_addr:$/ { links[substr($1, 5, 1)] }

@@ -1,6 +1,6 @@
 # Step 5, configure. The plan's commands edit a copy of the CIB, which is checked and then loaded in a single update.
 NEW_CIB=$WORK_DIR/new.xml
-# The queue holds the commands that edit the copy. Each command is preceded by its number of words.
+# The queued commands that will edit the copy of the CIB. Each command is preceded by its number of words.
 queued=()
 # With `yes`, cluster properties that an administrator has set are kept. With `all`, the plan sets no property.
 keeps_properties=no
@@ -42,10 +42,10 @@ run_one_by_one() { # NUMBER-OF-WORDS PROGRAM WORD...
   done
 }
 
-# grep hides harmless warnings. For example, pcs 0.12 prefers a rule in one argument, which pcs 0.11 rejects.
+# Runs the queued pcs commands. grep hides harmless warnings, such as pcs 0.12's about the rule syntax of pcs 0.11.
 run_queued_commands() {
   if [[ $dry_run == yes && $changing == no ]]; then return 0; fi
-  # Only plans with many commands include run_commands, which is faster.
+  # run_commands is faster than one pcs process per command, but only scripts with many commands include it.
   if declare -F run_commands >/dev/null; then
     printf '%s\0' "${queued[@]}" | run_commands "$(type -P pcs)"
   else
@@ -83,11 +83,11 @@ set_properties() { # NAME=VALUE...
   if ((${#set[@]} > 0)); then add_to_queue pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
-# A change edits the file even in a dry run, because the preview compares it with the cluster.
+# Edits a CIB file. When a running cluster is updated, it does so even in a dry run, whose preview needs the file.
 edit_cib_file() { if [[ $changing == yes ]]; then "$@"; else run "$@"; fi; } # COMMAND...
 
-# Newer releases of IPaddr2 fail a VIP whose link is down. That is turned off, because the plan decides what a link
-# does.
+# Turns off check_link_status, with which newer releases of IPaddr2 fail a VIP whose link is down. Only the plan's own
+# link checks may move a VIP.
 disable_link_status_check() { # FILE
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/IPaddr2 ids
   local begin='<instance_attributes ' pair='<nvpair id="\1-check_link_status" name="check_link_status" value="false"\/>'
@@ -96,7 +96,7 @@ disable_link_status_check() { # FILE
   edit_cib_file sed -i -E "/( provider=\"heartbeat\"| type=\"IPaddr2\"){2}/,/$begin/s/${begin}id=\"(${ids//./\\.})-.*\">/&$pair/" "$1"
 }
 
-# True if an earlier run has loaded this plan. A load is atomic, so other resources with the plan's IDs are an error.
+# True if an earlier run has loaded this plan. Exits if the CIB has the plan's resource IDs from any other source.
 is_configured() { # FILE
   if ! grep -qFf <(printf ' id="%s"\n' "${planned_ids[@]}") "$1"; then return 1; fi
   if [[ ! -e $WORK_DIR/pushed || $(<"$WORK_DIR/pushed") != "$(plan_checksum)" ]]; then
@@ -115,7 +115,7 @@ check_new_configuration() { # PREVIOUS-CONFIGURATION
   die_unless_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
-  # The load replaces the whole configuration, so it would overwrite a change that somebody has made in the meantime.
+  # Loading the new CIB replaces the whole configuration, and would overwrite anybody else's change since the copy.
   if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
@@ -147,7 +147,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
     fi
   done
   if [[ $changing == yes ]]; then
-    # This plan sets the properties only if the earlier plan did.
+    # When a running cluster is updated, the new plan sets cluster properties only if the earlier plan did.
     keeps_properties=all
     for key in ${plan[properties]}; do
       if grep -q " name=\"$key\"" "$WORK_DIR/new.xml" && ! grep -q " name=\"$key\"" "$1"; then keeps_properties=; fi
@@ -166,7 +166,7 @@ inspect_existing_cluster() { # FILE ["LEAVING-NODE... "]
 build_configuration() {
   local node id
   for_each_command plan queue_plan_command
-  # Keepalived did not run on these nodes, so the plan's resources are banned from them.
+  # The plan's resources are banned from cluster nodes outside the plan, because Keepalived did not run there.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
       if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi

@@ -1,5 +1,5 @@
-# Without fencing, a node whose Corosync has crashed keeps its VIPs while another node starts them. Debian's unit does
-# not restart Corosync, so a drop-in does that to end the split brain. rollback.sh removes the drop-in.
+# Without fencing, a node whose Corosync has crashed keeps its VIPs while another node starts them. Debian does not
+# restart Corosync, so this systemd drop-in does, which ends the split brain. rollback.sh removes the drop-in.
 COROSYNC_DROP_IN=/etc/systemd/system/corosync.service.d/kp2pcm.conf
 hooks[cluster_ready]+=' install_corosync_restart'
 hooks[at_end]+=' remove_corosync_restart'

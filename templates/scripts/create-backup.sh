@@ -23,7 +23,7 @@ node_copy_files() { # DIRECTORY PATH...
   { find "${@:2}" -type l -printf '%p -> %l\n' 2>/dev/null || true; } >"$1/links"
 }
 
-# The backup is replaced atomically. After the cutover has begun it is kept, since a new one would lack the old state.
+# Replaces the backup atomically. Once the cutover has begun the old backup is kept, as it shows Keepalived running.
 step_backup() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
@@ -38,10 +38,10 @@ step_backup() {
     mkdir "$directory.new/$node"
     on_node "$node" node_backup "$KEEPALIVED_UNIT" | tar -C "$directory.new/$node" -xf - ||
       die "The backup is not complete. See above."
-    # Units that the previous backup saw enabled stay listed, because they may have been disabled for the cluster since.
+    # Services that were enabled at the previous backup stay listed. They may since have been disabled for the cluster.
     cat "$directory/$node/services" >>"$directory.new/$node/services" 2>/dev/null || true
   done
-  # A node that a rollback left out keeps its old backup, because that node has not been restored yet.
+  # A node that `rollback.sh --without` has skipped keeps its old backup, because it has not been restored yet.
   left=$(cat "$WORK_DIR/left-out" 2>/dev/null || true)
   for node in $left; do
     if [[ -d $directory/$node ]]; then rm -rf "$directory.new/$node" && mv "$directory/$node" "$directory.new"; fi

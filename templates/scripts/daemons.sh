@@ -1,14 +1,14 @@
-# Daemons that Keepalived's scripts have started are in the control group of its unit, and would be killed with it.
+# Daemons that Keepalived's scripts have started are in Keepalived's control group, and would be killed with it.
 
-# Runs before SIGSTOP, which would suspend the daemons too. node_signal_unit detaches later ones just before SIGKILL.
+# Moves daemons out of Keepalived's control group before SIGSTOP. node_signal_unit moves newer ones before SIGKILL.
 detach_daemons() {
   run on_nodes "${nodes[*]}" node_detach_daemons "$KEEPALIVED_UNIT" ||
     die "The cutover would kill daemons that Keepalived's scripts have started. Keepalived has not been touched."
 }
 
-# Prints `KIND PID SECONDS NAME` for each process in the unit's control group that is not Keepalived itself. KIND is
-# `script` for a process that Keepalived has started itself, else `daemon`. Readers of a FIFO are left out, because an
-# agent starts them again.
+# Prints `KIND PID SECONDS NAME` for each process in Keepalived's control group, except Keepalived itself. KIND is
+# `script` for a process that Keepalived has started directly, else `daemon`. Scripts that read a notify FIFO are left
+# out, because the fifo agent starts them again.
 node_list_started_processes() { # UNIT
   local group main pid parent leader session state seconds name kind
   group=$(systemctl show --property=ControlGroup "$1") main=$(systemctl show --property=MainPID "$1")
@@ -19,14 +19,14 @@ node_list_started_processes() { # UNIT
       if [[ $state == Z* || /proc/$pid/exe -ef /proc/${main#*=}/exe ]]; then continue; fi
       if [[ -p $(tail -z -n 1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0') ]]; then continue; fi
       kind=daemon
-      # Keepalived also adopts orphans. A script differs from them in that it leads a process group but not a session.
+      # Keepalived also adopts orphaned daemons. Unlike those, a script leads a process group but not a session.
       if [[ /proc/$parent/exe -ef /proc/${main#*=}/exe && $leader == "$pid" && $session != "$pid" ]]; then kind=script; fi
       echo "$kind $pid $seconds $name"
     done
 }
 
-# Moves the daemons that Keepalived's scripts have started into a scope of their own, where signals to the unit do not
-# reach them. systemd moves them a moment after the call, and refuses the call if one of them has just ended.
+# Moves the daemons that Keepalived's scripts have started into a separate systemd scope, so that they survive when
+# Keepalived is killed. It retries, because systemd moves them with a delay and refuses if one of them has just exited.
 node_detach_daemons() { # UNIT [resume]
   local attempt pids previous=
   for attempt in {1..30}; do

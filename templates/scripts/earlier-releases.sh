@@ -1,15 +1,15 @@
 # This part serves only clusters that were migrated by releases before 0.3.0, or by plain scripts. They have one state
 # directory for each plan. A first migration calls none of these functions.
 
-# Prints the modification time in place of a serial number, so that the directory counts as the newest unless retired.
+# Describes an old release's state directory, unless it is retired. Its modification time serves as its serial number.
 node_describe_legacy_state() { # DIRECTORY
   echo legacy
   if grep -qs '^0\{64\} ' "$1/backup/SHA256SUMS"; then return 0; fi
   find "$1" -maxdepth 1 \( -name pushed -o -name made-cluster -o -name planned.xml \) -printf "%T@ $1 ${1##*/}\n"
 }
 
-# Makes an old rollback.sh refuse to run: its check of the backup finds a missing file whose name is the message.
-# Without a message, the state files are removed and only the backup stays.
+# Disables the rollback.sh of an earlier release. MESSAGE is added to the backup's checksums as a missing file, so that
+# script prints it and stops. Without MESSAGE, the old state files are removed and only the backup stays.
 node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
   local directory sums
   for directory in $(node_list_plan_directories "$1"); do
@@ -25,8 +25,8 @@ node_retire_legacy_state() { # WORK-DIRECTORY [MESSAGE]
   done
 }
 
-# Restores before.xml, the CIB without the plan. 0.2.0 called it base.xml. 0.1.0 overwrote it and left `pushed` empty,
-# but a cluster that it created had no other configuration.
+# Recreates before.xml, the CIB from before the migration. kp2pcm 0.2.0 called that file base.xml. kp2pcm 0.1.0 did not
+# keep it (its state file `pushed` is empty), but a cluster that 0.1.0 created began with an empty CIB.
 convert_legacy_state() {
   if [[ -e $WORK_DIR/base.xml ]]; then
     mv "$WORK_DIR"/{base,before}.xml
@@ -35,7 +35,7 @@ convert_legacy_state() {
   fi
 }
 
-# The scripts of those releases name no profile. A cluster with kp2pcm's agents and no ethmonitor has the fast profile.
+# Old scripts do not record --agents. It was `fast` if the CIB has kp2pcm's agents and no ethmonitor, else `standard`.
 guess_legacy_profile() { # CIB-FILE
   if grep -qs 'provider="kp2pcm"' "$1" && ! grep -q '"ethmonitor_' "$1"; then echo fast; else echo standard; fi
 }

@@ -20,7 +20,7 @@ check_followed_resources() {
       sed -nE 's/.* on: ([^ ]+) (Promoted|Master).*/\1/p' | xargs) || true
     if [[ -z $promoted ]]; then
       problem "$group follows $resource, which is not promoted on any node. It must be promoted first. See pcs status."
-    # A Galera resource is promoted on several nodes.
+    # `promoted` can list several nodes, because a Galera resource is promoted on all of them.
     elif [[ $changing == no && " $promoted " != *" ${holder:-no node} "* ]]; then
       problem "$group is on ${holder:-no node}, but $resource is promoted on $promoted. Move them to the same node" \
         "first: pcs resource move $resource --promoted $holder (before pcs 0.11: --master, and then pcs resource" \

@@ -31,8 +31,8 @@ node_reset_notify_agents() { # FIFO-RESOURCE...
   rm -rf /run/resource-agents/kp2pcm-notify
 }
 
-# Keepalived reuses an existing VMAC interface. The agent's alias is removed, so that a later migration treats the
-# interface as Keepalived's.
+# Removes the interface alias with which the vmac agent marks a macvlan as its own. Keepalived reuses the interface, and
+# a later migration must treat it as Keepalived's.
 node_unmark_vmacs() { # INTERFACE...
   local interface
   for interface in "$@"; do
@@ -40,7 +40,7 @@ node_unmark_vmacs() { # INTERFACE...
   done
 }
 
-# Keepalived now has its own firewall rules for no_accept and strict mode.
+# Removes the no-accept agent's firewall rules. The restarted Keepalived has its own for no_accept and strict mode.
 remove_no_accept_rules() {
   local id
   for id in "${planned_ids[@]}"; do

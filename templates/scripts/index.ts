@@ -60,7 +60,7 @@ function wrapPythonProgram(name: string, program: string): string {
   return `${name}() {\n  run_python_of_pcs /dev/fd/3 "$@" 3<<'END_OF_PYTHON'\n${program}END_OF_PYTHON\n}\n`;
 }
 
-/** The fixed parts of the scripts. Each is a file of shell functions that is included unchanged. */
+/** The shell files from which migrate.sh and the other scripts are assembled. Each is included unchanged. */
 export const scriptParts = {
   'address-lists': addressLists,
   addresses,

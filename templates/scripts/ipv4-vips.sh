@@ -16,7 +16,7 @@ check_vips_on_unreachable_nodes() {
   done
 }
 
-# Without promote_secondaries, the kernel deletes the secondary addresses of a network together with the primary one.
+# Reports a VIP that is a primary address. Without promote_secondaries, removing it deletes the node's own address too.
 node_check_primary_vips() { # INTERFACE VIP...
   local primary vips
   if grep -qsx 1 /proc/sys/net/ipv4/conf/{all,"$1"}/promote_secondaries; then return 0; fi

@@ -1,5 +1,5 @@
-# When Keepalived is killed, systemd must neither restart it nor run ExecStopPost, which often removes the VIPs. The
-# drop-in is in /run, so that it is gone at the next boot. Its name sorts after override.conf.
+# Adds a systemd drop-in, so that a killed Keepalived is not restarted and ExecStopPost, which often removes the VIPs,
+# does not run. The drop-in is in /run, so it is gone at the next boot. Its name sorts after override.conf.
 node_forbid_restart() { # UNIT
   if [[ $(systemctl show --property=Restart,ExecStopPost "$1") == Restart=no ]]; then return 0; fi
   mkdir -p "/run/systemd/system/$1.d"
@@ -65,9 +65,9 @@ node_wait_until_stopped() { # UNIT
   return 1
 }
 
-# Runs a function on several nodes and synchronises them TIMES times. Each time, the function prints a line and waits
-# for a reply, which is sent when all nodes have printed theirs. If a node is late or prints `moved`, no reply is sent,
-# each function must undo its work, and the status is 2.
+# Runs a function on several nodes, which wait for each other TIMES times. Each time, the function prints a line and
+# reads a reply, which is sent once all nodes have printed theirs. If a node is late, or prints `moved` because a VIP
+# has moved, no reply is sent. The function must then undo its work, and the exit status is 2.
 run_in_lockstep() { # TIMES "NODE..." FUNCTION ARGUMENT...
   local directory node pid turn patience=30 status=0 fifos=() pids=()
   directory=$(mktemp -d)
@@ -88,7 +88,7 @@ run_in_lockstep() { # TIMES "NODE..." FUNCTION ARGUMENT...
       break
     fi
     echo go >&8
-    # Later rounds must time out sooner than the 3 s after which a node resumes Keepalived.
+    # After the first round Keepalived is suspended, and a node resumes it after 3 s. The timeout must be shorter.
     patience=2
   done
   exec 7>&- 8>&-

@@ -1,7 +1,7 @@
 own_resources='' foreign_resources=''
 # Lists the unreachable nodes that --without excludes from the rollback.
 left_out=
-# The cluster commands run on this node. The variable is empty if Pacemaker runs nowhere.
+# The node on which the rollback runs its Pacemaker commands. It is empty if Pacemaker runs nowhere.
 control_node=
 cluster_choice=keep
 
@@ -64,7 +64,7 @@ choose_cluster_action() {
       die "This script does not destroy a cluster that migrate.sh did not create."
     fi
   elif [[ -z ${option["keep-cluster"]:-}$foreign_resources && (-z $left_out || -z $control_node) ]] && is_our_cluster; then
-    # If a node is left out, the cluster keeps running, so that the node gets the new configuration when it rejoins.
+    # With --without, the cluster keeps running, so that the skipped node gets the new configuration when it rejoins.
     cluster_choice=stop
   fi
 }
@@ -117,8 +117,8 @@ freeze_cluster() {
   if [[ -n $control_node && -n $own_resources ]]; then
     if [[ $dry_run == no ]] && ! in_maintenance; then
       strays=any
-      # Keepalived will move the VIPs to their preferred nodes. If Pacemaker can do that without downtime, it does so
-      # now.
+      # Keepalived will move the VIPs back to their preferred nodes. If Pacemaker can migrate them without downtime,
+      # manual moves are cleared so that it does that first.
       if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
         clear_manual_moves
       fi
@@ -139,8 +139,8 @@ freeze_cluster() {
   run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
 }
 
-# Sets maintenance mode in the stored CIB of a node that is outside the cluster, which would otherwise take the VIPs
-# when it starts alone. crm_attribute raises the CIB's version, so the nodes agree on this CIB when they start.
+# Sets maintenance mode in the CIB on the disk of an offline node, which would otherwise take the VIPs when it starts
+# alone. crm_attribute also raises the CIB's version, so the nodes agree on this CIB when they start.
 node_store_maintenance_mode() { # CONTROL-NODE
   if systemctl is-active --quiet pacemaker.service; then
     echo "$this_node and $1 have lost contact (split brain). Stopping the cluster on $this_node."
@@ -174,7 +174,7 @@ apply_cluster_action() {
           run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
       fi
       run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # If the plan is partly removed, the state file stays to tell migrate.sh that the maintenance mode is ours.
+      # If the plan is partly removed, `holding-still` stays. It tells migrate.sh that kp2pcm set maintenance mode.
       if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
       say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
       ;;
@@ -204,7 +204,7 @@ report_remaining_work() {
     warn "When $node is back, run this script again to restore Keepalived there."
   done
   if [[ $cluster_choice != keep ]]; then return 0; fi
-  # Added nodes stay in the cluster, because other resources may run on them and the quorum depends on them.
+  # Nodes that migrate.sh has added stay in the cluster, because other resources and the quorum may depend on them.
   for node in $(sort -u "$WORK_DIR/added-nodes" 2>/dev/null | xargs); do
     say "migrate.sh added $node to the cluster, and it stays a member. To remove it, run on another node:" \
       "pcs cluster node remove $node"

@@ -3,7 +3,7 @@ hooks[simulate_options]+=' assume_standby_servers_stopped'
 hooks[after_stop]+=' take_over_nfs_server'
 hooks[when_managed]+=' configure_nfs_nodes'
 
-# True if the installed agent has no parameter nfs_server_scope (resource-agents before 4.10). pcs would refuse it.
+# True if the nfsserver agent lacks the parameter nfs_server_scope (resource-agents before 4.10), so pcs refuses it.
 agent_lacks_nfs_scope() {
   local agent=${OCF_ROOT:-/usr/lib/ocf}/resource.d/heartbeat/nfsserver
   [[ -e $agent ]] && ! grep -q 'name="nfs_server_scope"' "$agent"
@@ -17,8 +17,8 @@ queue_nfs_server() { # FILE WORD...
   add_to_queue pcs -f "$1" "${words[@]}"
 }
 
-# Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. They really stop only
-# after Keepalived, because its health checks may need the server on every node.
+# Prints options that make crm_simulate treat the NFS servers of the standby nodes as stopped. The cutover stops them
+# only after Keepalived, whose health checks may need the server on every node.
 assume_standby_servers_stopped() {
   local node
   local -A nfs
@@ -51,7 +51,7 @@ node_disable_nfs_server() { # ACTIVE-NODE RECORD
     systemctl show --property=ActiveState,UnitFileState nfs-server.service | install -D -m 600 /dev/stdin "$2"
   fi
   systemctl --quiet disable nfs-server.service
-  # The agent would keep a running rpc.statd, which then has no permission to write to the shared state directory.
+  # rpc.statd is stopped too. The nfsserver agent would reuse it, but it could not write to the shared state directory.
   if [[ $this_node != "$1" ]]; then systemctl stop nfs-server.service rpc-statd.service; fi
 }
 
@@ -63,8 +63,8 @@ node_link_statd_directory() { # DIRECTORY
   ln -s . "$1/statd"
 }
 
-# The first start of nfsnotify would tell clients of NFS 3 that the server has restarted. The server would refuse their
-# reclaims, and they would lose their locks. The agent sends nothing if its state file names the running rpc.statd.
+# Keeps the first start of nfsnotify from announcing a server restart, which would cost NFS 3 clients their locks. The
+# agent sends nothing if its PID file already names the running rpc.statd, so that file is written here.
 node_skip_lock_notification() { # RESOURCE
   local pid
   pid=$(pgrep -x rpc.statd) || return 0
@@ -83,8 +83,8 @@ ExecStart=/usr/bin/unshare --uts /bin/sh -c "$start"
 END
 }
 
-# Sets up the server scope and the notification of NFS 3 clients on all nodes. This also runs after a change of the
-# plan, which may have added a node or a VIP.
+# Gives the NFS server the same NFS 4 server scope on all nodes, and prepares the restart notifications for NFS 3
+# clients. This also runs when a running cluster is updated, because the new plan may add a node or a VIP.
 configure_nfs_nodes() {
   local sources
   local -A nfs

@@ -14,7 +14,7 @@ check_nfs_server() {
     return 0
   fi
   active=$(find_nfs_holder)
-  # find_active_nodes reports VIPs that are on no node or on several nodes.
+  # The NFS checks are skipped unless exactly one node holds the VIPs. find_active_nodes reports that problem.
   if [[ $active != +([! ]) ]] || ! is_reachable "$active"; then return 0; fi
   for id in $(list_nfs_members Filesystem); do
     query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$active" "${parameter_of["$id device"]:-}" \

@@ -7,7 +7,7 @@ give_back_nfs_server() {
   local -A nfs
   read_nfs_plan
   if [[ -z ${nfs[server]} ]]; then return 0; fi
-  # The servers start before Keepalived, because its health checks may need the server on every node.
+  # The NFS servers start before Keepalived, whose health checks may need the server on every node.
   run on_nodes "${reachable_nodes[*]}" node_restore_nfs_server "$WORK_DIR/nfs-server-before" ||
     warn "nfs-server.service has not started on every node where it ran before. See: systemctl status nfs-server"
   active=$(find_nfs_holder)
@@ -18,8 +18,8 @@ give_back_nfs_server() {
   fi
 }
 
-# Removes the agent's mount at /var/lib/nfs. It would keep the shared disk in use after a notify script has unmounted
-# the disk, and the next MASTER would mount the disk a second time.
+# Removes the nfsserver agent's bind mount at /var/lib/nfs. That mount would keep the shared disk in use after a notify
+# script has unmounted the disk, and the next MASTER would mount the disk a second time.
 release_shared_nfs_state() {
   local node
   local -A nfs
@@ -29,7 +29,7 @@ release_shared_nfs_state() {
     warn "The state of the NFS clients could not be moved to the local disk: see the messages above."
 }
 
-# Warns if release_shared_nfs_state has failed. Only a restart of the server helps then.
+# Warns if /var/lib/nfs is still mounted from the shared disk. Only a restart of the NFS server helps then.
 report_shared_nfs_state() {
   local node
   local -A nfs
@@ -44,18 +44,18 @@ report_shared_nfs_state() {
   done
 }
 
-# Moves the state of the clients to the local disk. Only the helper daemons have files open there, so only they restart.
-# The kernel's server keeps running and keeps all locks. Without the job mode, systemd would stop it with nfs-mountd.
+# Moves the NFS clients' state to the local disk. Only the helper daemons restart, since only they have files open
+# there. The kernel's server keeps running with all locks: --job-mode keeps systemd from stopping it with nfs-mountd.
 node_release_shared_nfs_state() { # DIRECTORY
   local unit units=(rpc-statd.service) pipes=/var/lib/nfs/rpc_pipefs has_pipes=no status=0
   if ! node_uses_shared_nfs_state "$1"; then return 0; fi
   for unit in nfs-mountd.service nfsdcld.service; do
     if systemctl is-active --quiet "$unit"; then units+=("$unit"); fi
   done
-  # An interruption must not leave the daemons stopped.
+  # Signals are ignored, so that an interruption cannot leave the NFS helper daemons stopped.
   trap '' HUP INT PIPE TERM
   systemctl stop --job-mode=ignore-dependencies "${units[@]}" || status=1
-  # On Debian the agents start these two programs without systemd.
+  # On Debian, the resource agents start rpc.statd and sm-notify outside systemd.
   killall --quiet --wait rpc.statd sm-notify || true
   if mountpoint -q "$pipes" && umount --lazy "$pipes"; then has_pipes=yes; fi
   if umount /var/lib/nfs; then node_copy_nfs_state "$1" || status=1; else status=1; fi
@@ -75,7 +75,7 @@ node_copy_nfs_state() { # DIRECTORY
   done
 }
 
-# Undoes node_disable_nfs_server and node_name_nfs_vips.
+# Restores the NFS server's systemd unit to its state before the migration, and removes the VIPs from /etc/hosts.
 node_restore_nfs_server() { # RECORD
   local marker=' # added by kp2pcm for sm-notify$'
   if grep -q "$marker" /etc/hosts; then sed -i "/$marker/d" /etc/hosts; fi

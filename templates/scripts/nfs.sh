@@ -16,7 +16,7 @@ read_nfs_plan() {
   nfs[exports]=$(list_nfs_members exportfs)
 }
 
-# Prints the IDs of the resources in the NFS server's group that use this agent.
+# Prints the IDs of the resources in the NFS server's group whose agent is ocf:heartbeat:AGENT.
 list_nfs_members() { # AGENT
   local id
   for id in "${planned_ids[@]}"; do
@@ -33,13 +33,12 @@ list_nfs_nodes() {
   done
 }
 
-# Prints the nodes that hold the VIPs of the NFS server.
 find_nfs_holder() {
   local vips=${plan["members ${nfs[group]}"]:-none}
   echo "${holders[${vips%% *}]:-}"
 }
 
-# True if the shared state directory is mounted at /var/lib/nfs. The agent mounts it when it starts the NFS server.
+# True if the shared state directory is mounted at /var/lib/nfs, as the nfsserver agent does when it starts the server.
 node_uses_shared_nfs_state() { # DIRECTORY
   [[ /var/lib/nfs -ef $1 ]]
 }

@@ -1,6 +1,6 @@
-# `facts` holds what the nodes have reported, under the key `NODE NAME`. ActiveState, UnitFileState and starter describe
-# Keepalived's unit. cluster, cluster-runs, cluster-boot, member, address, resource and marks describe the node's
-# cluster. `NODE has VIP` lists the VIP's interfaces and prefixes there, as eth0/24. `all` is the raw output.
+# `facts` maps `NODE NAME` to what a node has reported, and `all` to the raw output. The NAMEs ActiveState,
+# UnitFileState and starter describe Keepalived's systemd unit. cluster, cluster-runs, cluster-boot, member, address,
+# resource and marks describe the node's cluster. `has VIP` lists the VIP's interfaces there, as eth0/24.
 declare -A facts=()
 # These map each VIP to the nodes that hold it, and to the nodes that have a placeholder for it on lo.
 declare -A holders=() placeholders=()
@@ -40,8 +40,8 @@ node_find_addresses() { # KEY...
 node_print_facts() { # KEEPALIVED-UNIT KEY...
   local key=none cib=/var/lib/pacemaker/cib/cib.xml
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
-  # A target starts Keepalived only while Keepalived is enabled, so only other units count as a `starter`. Corosync's
-  # unit need not be queried, because Pacemaker's unit starts it.
+  # Lists the systemd units that start Keepalived as `starter`, except targets, which do so only while it is enabled.
+  # Only Pacemaker's unit is queried for the cluster, because it starts Corosync's.
   {
     systemctl show --property=ActiveState,UnitFileState,WantedBy,RequiredBy,BoundBy,TriggeredBy "$1"
     systemctl show --property=ActiveState,UnitFileState pacemaker.service |
@@ -50,7 +50,7 @@ node_print_facts() { # KEEPALIVED-UNIT KEY...
     $1 ~ /State$|^cluster-/ { print $1, $2; next }
     { for (at = 2; at <= NF; at++) if ($at ~ /\./ && $at !~ /\.target$/) print "starter", $at }'
   if [[ -e $cib ]]; then node_list_resources <"$cib" | sed 's/^/resource /'; fi
-  # If manage_etc_hosts is set in the user data, as on Proxmox, only the header of /etc/hosts reveals it.
+  # If cloud-init gets manage_etc_hosts from its user data, as on Proxmox, only the header of /etc/hosts shows that.
   if [[ ! -e /etc/cloud/cloud-init.disabled ]] &&
     grep -qsiE "^(# Your system .*')?manage_etc_hosts(' as|:) +(true|template)" \
       /etc/hosts /etc/cloud/cloud.cfg{,.d/*.cfg}; then echo 'cloud-init yes'; fi
@@ -76,7 +76,7 @@ runs_keepalived() { # NODE
   [[ ${facts["$1 ActiveState"]:-} == @(active|activating|reloading) ]]
 }
 
-# True if migrate.sh created this cluster. It records the name and token before the setup, and the authkey's hash after.
+# True if migrate.sh created the cluster: its authkey hash, or during setup its name and token, match the saved ones.
 is_our_cluster() {
   local noted node file=$WORK_DIR/made-cluster
   if [[ ! -e $file ]]; then file=$WORK_DIR/making-cluster; fi

@@ -40,7 +40,7 @@ collect_node_functions() {
   node_functions=$(declare -f "${names[@]}")
 }
 
-# Sends the command on standard input, so that no login shell splits its arguments and ps does not show them.
+# Runs a command on a node. It is sent on standard input, so that no login shell splits it and ps does not show it.
 on_node() { # NODE COMMAND...
   on_node_with_input /dev/null "$@"
 }
@@ -55,8 +55,8 @@ on_node_with_input() { # FILE NODE COMMAND...
   fi
 }
 
-# The program is enclosed in braces, so that nothing runs if the connection breaks before all of it has arrived. The
-# node reads it with head, because bash reads a pipe byte by byte, which is slow.
+# Prints the bash program that a node is to run. Braces around it ensure that nothing runs if the connection breaks
+# halfway. The node reads the program with head, because bash reads a pipe byte by byte, which is slow.
 print_remote_program() { # BEGIN FILE NODE COMMAND...
   local program
   # shellcheck disable=SC2016 # the node expands PATH

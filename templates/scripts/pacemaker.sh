@@ -24,9 +24,9 @@ in_maintenance() {
   [[ $(cluster_property maintenance-mode) == true ]]
 }
 
-# The table `pacemaker` holds the cluster's status. `runs RESOURCE` lists nodes, and `parts GROUP` lists resources.
-# `node NODE` is online, offline, standby or maintenance. `remembered` lists deleted resources that Pacemaker still
-# considers running. The other keys are `attribute NODE NAME`, `quorum`, `failure` and `unmanaged`.
+# The array `pacemaker` holds crm_mon's status under these keys: `runs RESOURCE` (its nodes), `parts GROUP` (its
+# resources), `node NODE` (online, offline, standby or maintenance), `remembered` (deleted resources that Pacemaker
+# still considers running), `attribute NODE NAME`, `quorum`, `failure` and `unmanaged`.
 declare -A pacemaker=()
 
 read_cluster_status() { # NODE
@@ -62,7 +62,7 @@ node_print_cluster_status() {
     /<\/resource>/ { id = "" }
     /<node name=/ { node = value("name") }
     /<node name=/ && id != "" { print "runs " id "\t" node }
-    # Offline nodes are skipped, because Pacemaker probes them again when they rejoin.
+    # Deleted resources on offline nodes are not listed, because Pacemaker probes those nodes again when they rejoin.
     /<node name=/ && id != "" && gone && online[node] { print "remembered\t" id }
     /<node name=/ && / online=/ {
       online[node] = / online="true"/

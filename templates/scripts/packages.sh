@@ -1,6 +1,6 @@
 # Every node needs these programs and packages, in addition to those that declare_needs lists for the plan.
 needs_programs ip systemctl keepalived pcs corosync crm_resource crm_simulate cibadmin tar
-# The pattern also matches the packages into which Ubuntu 24.04 has split resource-agents.
+# The regular expression also matches resource-agents-base and -extra, into which Ubuntu 24.04 has split the package.
 needs_debian_packages pacemaker pacemaker-cli-utils corosync pcs '^resource-agents(-(base|extra))?$'
 needs_fedora_packages pacemaker corosync pcs resource-agents
 

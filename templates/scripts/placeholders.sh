@@ -1,7 +1,7 @@
-# A placeholder is a copy of a VIP on lo, which serves clients while no node holds the VIP itself. A VIP that is
-# identified with its interface gets none: a link-local address does not work on lo, and a VIP on lo is already there.
+# A placeholder is a copy of a VIP on lo, which serves clients while no node holds the VIP itself. VIPs written as
+# IP%INTERFACE get none: a link-local address does not work on lo, and a VIP that belongs on lo is already there.
 
-# Replaces VIPs with placeholders. Keepalived would remove the VIPs at its start, and adds them again as MASTER.
+# Moves VIPs to lo, where they keep answering. A starting Keepalived would delete them until it becomes MASTER.
 node_move_vips_to_lo() { # KEY INTERFACE/LENGTH...
   local address addresses length interface
   mapfile -t addresses < <(printf '%s\n' "$@" | grep -v '[%/]')
@@ -32,9 +32,9 @@ node_set_arp_ignore() { # VALUE INTERFACE
   echo "$1" >"$file"
 }
 
-# Removing the last address of a network also removes its route, so a low-priority route is added for the placeholder's
-# replies. An interface that would lose its last IPv4 address, and with it all routes, gets a temporary address that is
-# unique to the node. Other interfaces get none, because Keepalived might send its adverts from it.
+# Adds a low-priority route to the VIP's network, so that replies still go out after the VIP has moved to lo. An
+# interface that loses its last IPv4 address loses all routes, so it gets a temporary address that is unique to the
+# node. No other interface gets one, because Keepalived might send its adverts from that address.
 node_keep_network_route() { # ADDRESS
   local version=-4 interface place network spare
   if [[ $1 == *:* ]]; then version=-6; fi
@@ -72,7 +72,7 @@ node_remove_placeholders() { # ADDRESS...
   node_restore_arp_ignore
 }
 
-# Removes the placeholders of VIPs that any node (`taken`) or another node (`elsewhere`) holds according to `holders`.
+# Removes the temporary copies on lo of the VIPs that any node (`taken`) or another node (`elsewhere`) now holds.
 remove_placeholders() { # taken|elsewhere|all
   local resource node held
   local -A released=()
@@ -87,7 +87,7 @@ remove_placeholders() { # taken|elsewhere|all
   for node in "${!released[@]}"; do run on_node "$node" node_remove_placeholders ${released[$node]}; done
 }
 
-# promote_secondaries is set meanwhile, because deleting the first address of a network would delete the others too.
+# Deletes one address. promote_secondaries is on meanwhile, or the kernel would delete the subnet's other addresses.
 node_remove_address() { # ADDRESS INTERFACE/LENGTH
   local promoted words=() interface=${2%/*}
   read -ra words < <(ip -o addr show dev "$interface" to "$1" | awk -v bits="${2#*/}" '

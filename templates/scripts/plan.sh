@@ -13,15 +13,15 @@
 #   balancers: the nodes that run IPVS. balanced_by: the program that checks their real servers.
 declare -A plan=([watched]='' [properties]='' [other_ids]='' [debian]='' [fedora]='' [checked_units]=''
   [notified_units]='' [balancers]='' [balanced_by]='')
-# parameter_of has the keys `ID NAME` and `ID NAME@NODE`. leaving maps a VIP to the kind of interface that it leaves.
+# parameter_of maps `ID NAME[@NODE]` to a resource parameter. leaving maps a VIP to the vmac or ipvlan that it leaves.
 declare -A parameter_of=() leaving=()
-# These list all resource IDs, the plan's VIPs, their groups, the VIPs of earlier plans only, and the keys of all VIPs.
+# In order: all resource IDs, the plan's VIPs, their groups, VIPs that only earlier plans had, each IP[%INTERFACE].
 planned_ids=() resources=() moving_groups=() former_vips=() vip_keys=()
-# declare_needs fills these. READ_AS has the plan's Keepalived release and the range of releases that parse alike.
+# What the plan needs on the nodes. READ_AS is its Keepalived release, and the range of releases with the same parser.
 READ_AS=() needed_files=() requirements=() secrets=()
 
 parsed_as_keepalived() { READ_AS=("$1" "$3" "${5:-}"); } # RELEASE from RELEASE [before RELEASE]
-# The arguments are: on NODE to run|read|look FILE [as USER [GROUP]]
+# Declares a file that preflight must check. Usage: needs_file on NODE to run|read|look FILE [as USER [GROUP]]
 needs_file() { needed_files+=("$2" "${7:-}" "${8:-}" "$4" "$5"); }
 needs_programs() { requirements+=("$@"); }       # PROGRAM|AGENT...
 needs_debian_packages() { plan[debian]+=" $*"; } # PACKAGE...
@@ -138,7 +138,7 @@ read_recorded_vips() {
   done < <(print_planned_vips && print_recorded_vips)
 }
 
-# The list in `all-places` is valid only while `places` exists. The rollback.sh of every release removes `places`.
+# Prints the VIPs of earlier plans from `all-places`. That file is stale once any rollback.sh has removed `places`.
 print_recorded_vips() {
   { cat "$WORK_DIR/places" && cat "$WORK_DIR/all-places"; } 2>/dev/null || true
 }

@@ -26,7 +26,7 @@ node_preflight() { # VARIABLES
     echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Run:" \
       "firewall-cmd --permanent --add-service=high-availability"
   fi
-  # In version order, 2.3.0  comes before 2.3.0 and after every 2.2 release.
+  # `sort -V` puts 2.3.0~ before 2.3.0 and after every 2.2 release, so the ~ excludes the upper limit of the range.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
   if [[ $version =~ ^[0-9.]+$ && -n ${READ_AS[*]} ]] &&
     ! printf '%s\n' "${READ_AS[1]}" "$version" "${READ_AS[2]:-99}~" | sort -VC; then
@@ -109,7 +109,7 @@ check_nodes() {
   local node versions links='' naming=problem PCS=${PCS:+$PCS.} oldest_pcs=${oldest_pcs:-0.10.8}
   local lacking='problem & is missing. Install it (on RHEL from HighAvailability), or add --install.'
   if [[ ${option[install]:-} == yes ]]; then lacking='say & is missing. The prepare step installs packages.'; fi
-  # If the plan gives Corosync IP addresses, only this machine has to resolve the node names.
+  # If corosync.conf gets IP addresses from the plan, an unresolved node name on another node is only a warning.
   if ((${#links_of[@]} > 0)); then naming=warn; fi
   if [[ -z $this_node ]]; then
     problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
@@ -200,7 +200,7 @@ step_preflight() {
   find_active_nodes
   if [[ ! -e $WORK_DIR/cutover-begun ]]; then run_functions "${hooks[before_stop]}"; fi
   for resource in "${!placeholders[@]}"; do
-    # The scripts would take this address for a placeholder and remove it. Real servers of LVS have the VIP on lo.
+    # A VIP on lo, as on real servers of LVS, would be mistaken for the rollback's temporary copy and be removed.
     if [[ ! -e $WORK_DIR/pushed ]]; then
       problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
     fi

@@ -4,7 +4,7 @@
 hooks[before_return]+=' hide_notify_scripts'
 hooks[holders_started]+=' restore_notify_scripts'
 
-# Maps each node with hidden notify scripts to the VIPs that it held before Keepalived started.
+# Maps each node that starts Keepalived without notify scripts to the VIPs that the node held before that start.
 declare -A held_before=()
 
 list_held_vips() { # NODE
@@ -23,7 +23,7 @@ hide_notify_scripts() {
     node=${holders[${plan["members $group"]%% *}]:-}
     if [[ -n $node && $node != "$(find_preferred_node "$group")" ]]; then displaced=$group; fi
   done
-  # Several active nodes elect a MASTER as soon as they start. A VIP that moves in that election needs its scripts.
+  # Several active nodes elect a MASTER when they start. If that may move a VIP, the notify scripts must run.
   if ((${#active[@]} > 1)) && [[ -n $displaced ]]; then
     warn "$displaced is not on its preferred node. Keepalived therefore runs its notify scripts when it starts, and" \
       "the services that they control are down for a few seconds."
@@ -49,8 +49,8 @@ has_changed_state() { # NODE
   return 1
 }
 
-# Restores the scripts on every node, because an interrupted run may have hidden them. If VRRP has moved a VIP in the
-# meantime, Keepalived is restarted so that it runs the scripts for its new state.
+# Turns Keepalived's notify scripts back on, on every node, because an interrupted run may have turned them off. If VRRP
+# has moved a VIP meanwhile, Keepalived is restarted so that it runs the scripts for its new state.
 restore_notify_scripts() {
   local node action
   if [[ $dry_run == no ]]; then collect_node_facts; fi
@@ -77,7 +77,7 @@ node_list_included_files() { # DEPTH FILE...
   done
 }
 
-# A timer restores the scripts if rollback.sh is interrupted. The mounts do not survive a reboot.
+# Bind-mounts copies without notify lines over Keepalived's files. A timer or a reboot undoes this if rollback.sh dies.
 node_hide_notify_scripts() { # UNIT SECONDS
   local files file count=0 directory=/run/kp2pcm-quiet-start keyword='notify(_master|_backup|_fault)?\s'
   local line="^\s*(@\S+\s+)?$keyword"
@@ -86,7 +86,7 @@ node_hide_notify_scripts() { # UNIT SECONDS
   files=$(node_list_included_files 0 "${file:-/etc/keepalived/keepalived.conf}" | sort -u) || return 1
   if [[ -z $files ]]; then return 1; fi
   mapfile -t files <<<"$files"
-  # All scripts must be hidden or none: notify_backup without notify_master would leave a service stopped.
+  # A notify line that cannot be removed cancels this: notify_backup without notify_master would leave a service down.
   if grep -E "^[^#!]*\b$keyword" < <(grep -hvE "$line" "${files[@]}") >/dev/null; then return 1; fi
   install -d -m 700 "$directory"
   printf '%s\n' "${files[@]}" >"$directory/files"

@@ -4,7 +4,7 @@ node_remove_plan() { # "ID..." RESOURCE...
   node_clear_resource_history "${@:2}"
 }
 
-# The XPath also selects the constraints, permissions and tags that the schema would reject once the elements are gone.
+# Prints an XPath for these CIB elements and for the constraints, ACL permissions and tags that refer to them.
 node_build_removal_xpath() { # "ID..."
   local id any=
   for id in $1; do any+=" or .='$id'"; done
@@ -45,7 +45,7 @@ list_cib_elements() { # FILE...
   grep -ohE '<(primitive|group|clone|rsc_[a-z]+) id="[^"]*"' "$@" 2>/dev/null || true
 }
 
-# These list all IDs, and the resource IDs, that earlier runs have added to the cluster according to the state files.
+# The IDs of all CIB elements, and of the resources alone, that earlier runs of migrate.sh have added to the cluster.
 earlier_ids='' earlier_resources=()
 
 find_earlier_elements() {
@@ -69,7 +69,7 @@ remove_plan() { # NODE
     "${earlier_resources[@]}"
 }
 
-# The kp2pcm agents record their VIPs and routes in these files. The watcher would add a recorded VIP again.
+# Deletes the files in which the agents record VIPs and routes. The watcher daemon would add a recorded VIP again.
 node_remove_agent_states() { # RESOURCE-OR-PATTERN...
   local id
   # shellcheck disable=SC2086 # the ID may be a glob pattern
@@ -81,8 +81,8 @@ remove_unused_agents() { # [PROFILE]
     on_nodes "${reachable_nodes[*]}" node_remove_unused_agents "${1:-}" || warn "Some unused agents are still installed."
 }
 
-# An agent is kept if the live or stored CIB uses it, or if a kept agent calls it. The standard profile has no watcher,
-# so the watcher's files are removed there, which makes it exit.
+# Deletes the kp2pcm agents that neither the CIB (live, or else on disk) nor another used agent needs. With the profile
+# `standard`, it also deletes the watcher daemon's files, which makes the daemon exit.
 node_remove_unused_agents() { # PROFILE
   local cib file used stored=/var/lib/pacemaker/cib/cib.xml
   cd /usr/lib/ocf/resource.d/kp2pcm 2>/dev/null || return 0

@@ -17,7 +17,7 @@ node_mark_route() { # FAMILY DESTINATION WORD...
   fi
 }
 
-# Marks the routes that a change hands to the agent ip-route. An unmarked route would stay behind at the next move.
+# Sets protocol 18 on routes that pass from the agent Route to ip-route. Otherwise they would stay behind at a move.
 adopt_routes() {
   local id name value
   for id in "${planned_ids[@]}"; do

@@ -144,7 +144,7 @@ take_lock_and_open_log() { # SCRIPT
   exec 9>>"$LOCK_FILE"
   # The script waits for the lock, because a command of a killed run may still be running.
   if ! flock -w 90 9; then die "Another kp2pcm script is running on this node. It holds $LOCK_FILE."; fi
-  # The token lets the script recognise its own lock if it reaches this node under another name.
+  # The lock file holds a random token, so that the script knows its own lock if it reaches this node by another name.
   lock_token="$(uname -n) $$ $RANDOM$RANDOM"
   printf '%s\n' "$lock_token" >"$LOCK_FILE"
   log_file=$WORK_DIR/$1.log

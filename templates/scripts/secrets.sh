@@ -12,8 +12,8 @@ read_secret() { # KIND SOURCE
   printf '%s' "$text"
 }
 
-# Pacemaker's tools alter control characters. They also lose the text after a non-ASCII character if it contains &, < or
-# a double quote.
+# True if Pacemaker's tools can store the text unchanged. They alter control characters, and they lose the text after a
+# non-ASCII character if that text contains &, < or a double quote.
 is_storable_in_cib() { # TEXT
   local rest=${1#"${1%%[! -~]*}"}
   [[ $1 != *[[:cntrl:]]* && $rest != *['&<"']* ]]
@@ -39,7 +39,7 @@ escape_xml() { # TEXT
   sed 's/&/\&amp;/g; s/</\&lt;/g; s/"/\&quot;/g' <<<"$1"
 }
 
-# The secrets are written into a file, because every user could read them in a command line.
+# Fills the secrets into a copy of a CIB file. In a command line, every user could read them.
 insert_secrets() { # FROM TO
   local text at word secret
   check_secrets

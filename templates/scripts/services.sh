@@ -74,7 +74,7 @@ node_list_unit_findings() { # UNIT...
     elif [[ ${is[Id]:-$unit} != "$unit" ]]; then
       printf 'alias %s %s\n' "$unit" "${is[Id]}"
     elif [[ ${is[Type]:-} == oneshot && ${is[ExecStart]:-} == *'path='*'/true ;'* ]]; then
-      # Debian's postgresql, postfix and openvpn units are like this. Instances of a template unit do the real work.
+      # A unit that only runs /bin/true, like Debian's postgresql, postfix and openvpn, leaves the work to NAME@ units.
       real=$(systemctl list-units --plain --no-legend --state=active "${unit%.service}@*" | awk '{ print $1 }' | xargs)
       printf 'empty %s %s\n' "$unit" "$real"
     elif [[ ${is[Type]:-} == oneshot ]] ||
@@ -95,9 +95,9 @@ node_resolve_unit_alias() { # UNIT
 
 hooks[at_end]+=' restore_units'
 
-# Enables and starts each disabled unit that the backup lists as enabled. A unit that Keepalived's notify scripts
-# control is not started. If the backup does not list a unit, only the administrator can decide, so a warning is
-# printed.
+# Re-enables and starts the cluster's systemd units that were enabled before the migration, according to the backup. A
+# unit that Keepalived's notify scripts control is not started. For a disabled unit that the backup does not list, it
+# prints a warning, because only the administrator can decide.
 restore_units() {
   local node unit id
   for node in "${reachable_nodes[@]}"; do

@@ -44,7 +44,7 @@ node_unpack_state() { # DIRECTORY NAME...
   rmdir "$1/coming"
 }
 
-# Describes the newest copy of the state files. `legacy` is yes if any node has a directory of an earlier release.
+# The node, directory and plan of the newest state files. `legacy` is yes if any node has an old release's directory.
 declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
 
 find_newest_state() {

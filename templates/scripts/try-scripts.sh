@@ -2,8 +2,8 @@
 hooks[before_stop]+=' test_run_checks'
 hooks[when_managed]+=' wait_for_first_results'
 
-# Pacemaker runs no check before Keepalived is killed. A check that works only under Keepalived would then take the VIP
-# down. So each check runs once on the node whose VIPs depend on it.
+# Runs each check script once, on the node whose VIPs depend on it. Pacemaker runs no check until Keepalived has been
+# killed, and a script that works only under Keepalived would then take the VIPs down.
 test_run_checks() {
   local item id group node name words
   query_nodes "${reachable_nodes[*]}" node_find_foreground_scripts "$KEEPALIVED_UNIT"
@@ -32,7 +32,7 @@ list_check_attributes() {
   done
 }
 
-# A node is penalised until its checks have reported, so the groups stay pinned until slow checks have a result.
+# Waits for each check's first result before the groups are unpinned. A node without a result has a lower score.
 wait_for_first_results() {
   local item id node seconds began=$SECONDS
   if [[ $dry_run == yes ]]; then return 0; fi
@@ -50,7 +50,7 @@ wait_for_first_results() {
   done
 }
 
-# The kernel sends SIGTERM to Keepalived's children when Keepalived dies, whatever control group they are in.
+# Reports long-running children of Keepalived. They get SIGTERM when Keepalived dies, even in another control group.
 node_find_foreground_scripts() { # UNIT
   local kind pid seconds name
   node_list_started_processes "$1" | sort -rnk 3 | sort -su -k 1,1 -k 4 | while read -r kind pid seconds name; do
@@ -87,8 +87,8 @@ node_test_run_check() { # ID COMMAND USER GROUP TIMEOUT
   fi
 }
 
-# True if the shell code on standard input asks whether Keepalived runs. Each pipeline is examined alone, without its
-# quotes. A pipeline that only prints a message, or that sends Keepalived a real signal, does not ask.
+# True if the shell code on standard input tests whether Keepalived runs. Each pipeline is examined alone, with quotes
+# removed. Pipelines that only print a message, or send Keepalived a signal other than 0, do not count.
 node_asks_for_keepalived() {
   local name='[ /]keepalived(\.service)?($|[ |)>`])'
   local query='\b(pgrep|pidof|pidwait|ps|is-active|(systemctl|service) .*status|SIGNAL0)\b'
@@ -107,7 +107,7 @@ node_explain_exec_error() { # FILE
   if [[ $line == $'\177ELF'* ]]; then
     return 0
   elif [[ $line != '#!'* ]]; then
-    # A Keepalived that is built with libmagic, as on RHEL, lets sh run such a file.
+    # A Keepalived that is built with libmagic, as on RHEL, runs a script without a #! line through sh.
     grep -qs libmagic "$(type -P keepalived)" || echo 'does not begin with #!'
   elif [[ $interpreter == *$'\r' ]]; then
     echo 'has Windows line endings (CRLF)'
@@ -144,8 +144,8 @@ node_check_file() { # USER GROUP run|read|look FILE
   fi
 }
 
-# Reports the lines of a script that start or stop Keepalived. Fails for `look`, which needs no further checks. kp2pcm
-# uses the same expressions in src/keepalived/tracking/keepalived-calls.ts.
+# Reports the lines of a script that start or stop Keepalived. Returns 1 for the mode `look`, in which a file is only
+# scanned and its permissions are not checked. src/keepalived/tracking/keepalived-calls.ts has the same patterns.
 node_scan_for_keepalived_calls() { # run|read|look FILE
   local line text of='([^;&|]*[ /])?keepalived(\.service)?($|[ ;&|)`])'
   local start='systemctl ([^;&|]* )?((reload-or-)?(re)?start|enable --now) '$of

@@ -29,7 +29,7 @@ check_virtual_interface() { # RESOURCE NODE FAULT
 hooks[simulate_options]+=' assume_vips_on_base_interface'
 hooks[after_stop]+=' leave_virtual_interfaces'
 
-# The simulation must treat these VIPs as running, because the real cluster does not restart them.
+# Makes crm_simulate treat VIPs that leave a VMAC interface as running, because the cutover does not restart them.
 assume_vips_on_base_interface() {
   local id
   for id in "${!found_on[@]}"; do
@@ -47,7 +47,7 @@ leave_virtual_interfaces() {
   done
   # shellcheck disable=SC2086 # three words for each address
   for node in "${!leaves[@]}"; do run on_node "$node" node_leave_virtual_interfaces ${leaves[$node]}; done
-  # Keepalived also creates these interfaces on BACKUP nodes, so they are deleted on every node.
+  # Keepalived also creates its VMAC interfaces on BACKUP nodes, so they are deleted on every node.
   for key in "${!parameter_of[@]}"; do
     if [[ "${plan["agent ${key%% *}"]:-} $key" == 'ocf:kp2pcm:vmac '*' interface'* ]]; then
       names+=("${parameter_of[$key]}")

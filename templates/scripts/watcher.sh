@@ -1,5 +1,5 @@
-# The watcher of the fast profile reacts to lost links and deleted VIPs. Pacemaker notices a dead watcher only at the
-# next monitor operation.
+# With `--agents fast`, a watcher daemon reacts to lost links and deleted VIPs. This part checks that it runs, because
+# Pacemaker notices a dead watcher only at the next monitor operation.
 hooks[more_checks]+=' check_watchers'
 
 check_watchers() {

@@ -1,14 +1,14 @@
-# migrate.sh contains rollback.sh and check.sh. It assembles them from its own first page, from the parts that they
-# share with it, and from their own parts at the end of this file.
+# This part lets migrate.sh write rollback.sh and check.sh. They are assembled from sections of migrate.sh itself: its
+# header with the plan, the functions that all scripts share, and their own functions at the end of the file.
 
 rollback_script= # This file is copied to every node.
 
-# Prints the lines of the first page that all scripts share. The Nth line that begins with CLUSTER_NAME= ends them.
+# Prints the header that all scripts share, up to the Nth line of this script that begins with CLUSTER_NAME=.
 print_shared_page() { # N
   awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
 }
 
-# If a heading appears twice, the last one counts, because a file embedded in the first page may contain any line.
+# Prints the named sections of this script. The last matching heading counts, since embedded files may hold any line.
 print_parts() { # NAME...
   local name
   for name in "$@"; do

@@ -1,4 +1,4 @@
-# Compatibility with earlier releases of kp2pcm: this part takes the checks over from their watcher.
+# This part takes over the checks that the daemon of earlier kp2pcm releases, the old watcher, is still running.
 #
 # Those releases ran all checks in one program, kp2pcm/watch.py, which keeps a file for each resource. That old watcher
 # exits early and deletes those files unless the installed agent `track` contains the text "/watch.py".
@@ -7,7 +7,8 @@ is_checked_by_old_watcher() { # RESOURCE
   [ -s "$watcher_folder/track/$1" ]
 }
 
-# When the file of a resource is empty, the old watcher stops that check and does not change its attribute.
+# The old watcher keeps one file per resource. Emptying that file makes the watcher stop the resource's check and leave
+# the node attribute unchanged.
 release_from_old_watcher() { # RESOURCE
   if ! is_checked_by_old_watcher "$1"; then return 0; fi
   : >"$watcher_folder/track/$1"

@@ -1,7 +1,8 @@
-# Compatibility with earlier releases of kp2pcm: this part runs checks between the monitors. Those releases left all
-# checks to their watcher and configured a monitor interval of 30 seconds, which is too slow for a check.
+# This part repeats a check between two monitor operations, in clusters that earlier kp2pcm releases have created. Those
+# releases ran all checks in a separate daemon, and set a monitor interval of 30 seconds, which is too slow for a check.
 
-# This is the number of seconds between two checks in such a cluster. It is empty in all other clusters.
+# The number of seconds between two checks in a cluster that an earlier release has created. It is empty in other
+# clusters.
 repeat_interval=
 if [ "$kind" = command ]; then
   repeat_interval=${OCF_RESKEY_interval:-}
@@ -21,13 +22,14 @@ start_repeating_check() {
   setsid -f flock -n "$state_file.repeat" /bin/sh "$0" repeat </dev/null >/dev/null 2>&1
 }
 
-# Repeats the check until a stop or a start removes the lock file of this process.
+# Repeats the check in a loop. The loop ends when the resource's stop or start action deletes the loop's lock file.
 repeat_check() {
   exec 7<"$state_file.repeat"
   while sleep "$repeat_interval" && is_descriptor_of_file 7 "$state_file.repeat" && read_state; do run_check 0; done
 }
 
-# Runs the action and exits if it is `repeat` or `watch`. The VIP agent of earlier releases calls `watch`.
+# Handles the two extra actions `repeat` and `watch`, and then exits. Returns for any other action. The VIP agent of
+# earlier releases calls `watch` to start the watcher daemon.
 run_compatibility_action() { # ACTION
   case $1 in
     repeat) repeat_check ;;

@@ -26,8 +26,8 @@ require_numbers() { # NUMBER...
 # hosts accept only one of the two.
 announcer=$(cat parts/announce.py)
 
-# Sends the first announcement at once and the others in the background. If `awaited` names a route or rule resource,
-# the announcements begin when that resource has started.
+# Sends the first gratuitous ARP or neighbour advertisement at once, and the others in the background. If the variable
+# `awaited` names a route or rule resource, nothing is sent until that resource has started.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
   # A monitor with nothing to announce must not interrupt the announcements that the start action began.
   if [ "$1" -eq 0 ] || [ "$#" -eq 1 ]; then return 0; fi
@@ -35,7 +35,7 @@ announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
   "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 
-# An announcement after the VIPs have moved would draw clients away from the new active node.
+# Stops the background announcements. After the VIPs have moved, they would draw clients away from the new active node.
 stop_announcements() {
   rm -f "$pid_file"
 }

@@ -1,7 +1,8 @@
-# This part implements the four kinds of check. Each function check_KIND updates the variables that are saved in the
-# result file.
+# This part implements the four kinds of check: script, interface, file and process. Each function check_KIND updates
+# the variables that check-result.sh saves between monitor operations.
 
-# For a script, `memory` is the result after rise and fall have been applied. It is kept while the script is missing.
+# Runs a track script. The variable `memory` keeps its result after rise and fall have been applied, even while the
+# script file is missing.
 check_command() {
   run_file=$state_file.run
   status=137 problem=
@@ -38,7 +39,8 @@ run_command() { # COMMAND ARGUMENT ...
   echo "$process_group killed" >"$run_file"
 }
 
-# Even SIGKILL does not stop a process that waits for a frozen file system. More runs of the script would only pile up.
+# True if the previous run of the check script has survived SIGKILL, as a process does that waits for a frozen file
+# system. Further runs would only pile up.
 is_last_run_stuck() {
   read -r process_group last_run <"$run_file" && [ "$last_run" = killed ] &&
     grep -qs ") D [0-9]* $process_group " /proc/[0-9]*/stat
@@ -52,9 +54,9 @@ apply_rise_and_fall() { # 0|1 REASON
   change_value "$memory" "$2"
 }
 
-# A link that comes back counts only after two seconds. Corosync must find the other nodes first, or this node would
-# take the VIPs as if it were alone. The delay also keeps a flapping link from restarting Pacemaker's transition-delay
-# repeatedly.
+# A link counts as up only two seconds after it has come back. Corosync must find the other nodes first, or this node
+# would take the VIPs as if it were alone.
+# The delay also keeps a flapping link from restarting Pacemaker's transition-delay again and again.
 check_interface() {
   read -r flags <"/sys/class/net/$interface/flags" || flags=0
   read -r operstate <"/sys/class/net/$interface/operstate" || operstate=
@@ -68,7 +70,7 @@ check_file() {
   call_with_words read_tracked_file "$file"
 }
 
-# For a file, `memory` is the last valid number that the file contained.
+# Reads the number in a track_file. The variable `memory` keeps the last valid number between checks.
 read_tracked_file() { # PATH
   cd / || return
   # Keepalived does not track a file whose directory is missing at the start.
@@ -79,8 +81,8 @@ read_tracked_file() { # PATH
   number=0
   if [ -f "$1" ]; then
     number=$(read_number <"$1") || number=0
-    # A writer such as `check >file` empties the file long before it writes the number. Keepalived reads the file only
-    # when the writer closes it, so a file that is empty during a write is ignored.
+    # A command such as `check >file` empties the tracked file long before it writes the number. An empty file is
+    # therefore ignored while it is being written. Keepalived also reads the file only after the writer has closed it.
     if [ "$number" = empty ] && [ "${memory#-}" ] && [ "$memory" != 0 ] && { is_being_written "$1" || [ -s "$1" ]; }; then
       return
     fi
@@ -123,8 +125,8 @@ convert_number_to_score() { # NUMBER
 write_initial_value() { # FILE
   cd / || return
   if [ -z "$init" ] || { [ -e "$1" ] && [ "$overwrite" = false ]; }; then return; fi
-  # Keepalived overwrote the file at each of its starts. This agent also starts at the cutover and after configuration
-  # changes, when it must keep the value that the application has written.
+  # Keepalived overwrote the tracked file whenever it started. This agent overwrites only a file from before the boot.
+  # It also starts at the cutover and after configuration changes, and must then keep the application's value.
   if [ -f "$1" ] && ! is_older_than_boot "$1"; then return; fi
   if [ -e "$1" ] && [ ! -f "$1" ]; then
     log_to_pacemaker "the initial value is not written, because this is not a regular file: $1"
@@ -133,8 +135,9 @@ write_initial_value() { # FILE
   fi
 }
 
-# True if the file was last written before the boot. The clock may have been set since then, so two boot times are
-# compared: the kernel's, which follows the current clock, and the time of a directory that systemd created at boot.
+# True if the file was last written before the boot. The clock may have been set since then, so the file must be older
+# than two estimates of the boot time: the kernel's btime, and the timestamp of a directory that systemd creates at
+# boot.
 is_older_than_boot() { # FILE
   written_at=$(stat -L -c %Y -- "$1") || return 1
   for booted_at in $(sed -n 's/^btime //p' /proc/stat) $(stat -c %Y /run/systemd/inaccessible 2>/dev/null); do
@@ -142,8 +145,8 @@ is_older_than_boot() { # FILE
   done
 }
 
-# For processes, `memory` is the process count of the last check. As in Keepalived, fork_delay does not apply to the
-# first matching process, because no tracked process has forked it.
+# Implements vrrp_track_process. The variable `memory` keeps the process count of the previous check. As in Keepalived,
+# fork_delay does not apply to the first matching process, because no tracked process has forked it.
 check_process() {
   count=$(call_with_words count_processes "$process") || return 0
   quorum=${OCF_RESKEY_quorum:-1} delay=${OCF_RESKEY_fork_delay:-0}

@@ -29,10 +29,11 @@ is_descriptor_of_file() { # DESCRIPTOR FILE
 # one is still running.
 run_check() { # SECONDS-TO-WAIT [resend]
   exec 9>>"$state_file.lock"
-  # The watcher reports each event only once, so a link check waits for the lock instead of being skipped.
+  # An interface check waits for a running check instead of being skipped, because the watcher daemon reports each link
+  # change only once.
   if [ "$kind" = interface ]; then flock -w 10 9; else flock -n 9; fi || return 0
   run_in_background update_result "${2:-}"
-  # The child process holds the lock until it exits, so taking the lock again waits for the check.
+  # The background check holds the lock until it exits. Taking the lock again therefore waits for the check to finish.
   exec 9>>"$state_file.lock"
   flock -w "$1" 9 || :
   exec 9>&-
@@ -42,7 +43,8 @@ update_result() { # [resend]
   value=- memory=- streak=0 deadline=- reported=- attrd=- verified_at=0
   if [ -s "$state_file.result" ]; then read -r value memory streak deadline reported attrd verified_at <"$state_file.result"; fi
   if [ "$1" = resend ] || ! is_same_attribute_daemon; then reported=-; fi
-  # A script may run for a long time, so a lost attribute is restored before the script starts.
+  # If Pacemaker has lost the node attribute, it is sent again before the check script starts, because the script may
+  # run for a long time.
   if [ "$kind" = command ]; then report_value; fi
   "check_$kind"
   # If a stop or restart has removed the lock file during the check, the result is discarded.
@@ -54,13 +56,15 @@ update_result() { # [resend]
   fi
 }
 
-# False if the attribute daemon has restarted since it received the value. A restart loses all attributes of the node.
+# False if pacemaker-attrd has restarted since it received the check's result. A restart loses all attributes of the
+# node.
 is_same_attribute_daemon() {
   if [ "$attrd" = - ]; then return 0; fi
   read -r program 2>/dev/null <"/proc/$attrd/comm" && [ "$program" = pacemaker-attrd ]
 }
 
-# attrd_updater uses more CPU time than the rest of a monitor, so it is called only when Pacemaker lacks the value.
+# Sends the check's result to Pacemaker only if Pacemaker does not have it yet, because attrd_updater uses more CPU time
+# than the rest of a monitor operation.
 report_value() {
   if [ "$value" = - ] || [ "$value" = "$reported" ]; then return; fi
   attrd=$(pidof -s pacemaker-attrd) || attrd=-
@@ -69,7 +73,8 @@ report_value() {
   verified_at=$now
 }
 
-# The CIB can lose an attribute that the attribute daemon still has, for example when a node rejoins after a partition.
+# Sends the node attribute again if it is missing from the CIB. The CIB can lose an attribute that pacemaker-attrd still
+# has, for example when a node rejoins after a network partition.
 verify_attribute() {
   read_clock
   if [ "$reported" = - ] || [ "$((now - verified_at))" -lt 2000 ]; then return; fi
@@ -88,7 +93,7 @@ change_value() { # VALUE REASON
   value=$1 deadline=-
 }
 
-# The very first result counts at once. A later change counts only after it has lasted for SECONDS.
+# Changes the check's result only after the new result has lasted for SECONDS. The very first result counts at once.
 change_value_after_delay() { # SECONDS VALUE REASON
   read_clock
   if [ "$value" != - ] && [ "$value" != "$2" ]; then

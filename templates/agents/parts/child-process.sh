@@ -31,16 +31,16 @@ find_account() { # USER GROUP
   [ -n "$run_gid" ]
 }
 
-# Prints the option of env that restores the default signal handling, which exists since coreutils 8.31. It is needed
-# because a shell makes its background processes ignore SIGINT and SIGQUIT.
+# Prints `--default-signal` if env has that option (coreutils 8.31 and later). The user's scripts need it, because a
+# shell makes its background processes ignore SIGINT and SIGQUIT.
 find_signal_option() {
   if env --default-signal true 2>/dev/null; then echo --default-signal; fi
 }
 
-# This shell code runs as the script's user and replaces itself with the script. It first writes the PID of its parent
-# to descriptor 3. If it cannot start the script, it writes the reason there too, or to syslog for a background script.
-# It refuses a file without `#!`, which a shell would run. Keepalived runs such a file only if it was built with
-# libmagic, and Debian's package is not.
+# This shell code starts a check or notify script, as the script's user. It writes its parent's PID to descriptor 3. If
+# the script cannot be started, the reason also goes to descriptor 3, or to syslog for a background script.
+# A script without `#!` is refused unless Keepalived was built with libmagic, because only such a build runs it.
+# Debian's package is built without libmagic.
 # shellcheck disable=SC2016 # the inner shell expands it
 launcher='
 give_up() {
@@ -93,8 +93,8 @@ exec_background_script() { # COMMAND ARGUMENT ...
   exec_script background setsid "$@" 3>/dev/null
 }
 
-# Waits while the command succeeds, for at most `tries` pauses of `pause_s` seconds (default 0.1). During each pause the
-# shell also reaps the children that have exited.
+# Repeats the command as long as it succeeds, at most `tries` times, with pauses of `pause_s` seconds (default 0.1).
+# During each pause the shell also reaps the children that have exited.
 wait_while() { # COMMAND ARGUMENT ...
   while [ "$tries" -gt 0 ] && "$@"; do
     sleep "${pause_s:-0.1}"

@@ -1,5 +1,5 @@
-# This part sets and deletes the transient node attribute that the parameter `name` names. Location rules read the
-# attribute.
+# This part sets and deletes a transient node attribute, which location rules read. The resource parameter `name` gives
+# the attribute's name.
 
 name=${OCF_RESKEY_name:-}
 

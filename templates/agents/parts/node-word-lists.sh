@@ -1,5 +1,5 @@
-# This part handles word lists that differ between nodes. The words after @NODE apply to that node only, and replace the
-# words before the first @NODE. A word that really begins with @ is written with @@.
+# This part handles parameters whose list of words differs between nodes. In `eth0 @lb2 eth1`, the node lb2 gets eth1
+# and all other nodes get eth0. A word that really begins with @ is written with @@.
 
 call_with_node_words() { # FUNCTION WORDS
   node=${node:-$(get_node_name)}

@@ -123,8 +123,8 @@ refuse_action() { # STATUS REASON
   exit "$1"
 }
 
-# Exits because a parameter is invalid. A probe only reports "not running": Pacemaker also probes nodes for which no
-# rule sets the parameter, and OCF_ERR_CONFIGURED from such a node would stop the resource in the whole cluster.
+# Exits with OCF_ERR_CONFIGURED because a parameter is invalid. A probe reports "not running" instead. Pacemaker also
+# probes nodes that have no value for a per-node parameter, and that error would stop the resource on all nodes.
 reject_configuration() { # REASON
   if [ "$action" = monitor ] && [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit "$OCF_NOT_RUNNING"; fi
   refuse_action "$OCF_ERR_CONFIGURED" "$1"
@@ -144,8 +144,8 @@ require_programs() { # PROGRAM ...
   done
 }
 
-# Pacemaker waits for every process that has the agent's output open. The subshell must close the output with exec,
-# because the shell keeps a copy of the descriptors when it redirects a function call.
+# Runs a function in the background with its output closed, because Pacemaker waits for every process that has the
+# agent's output open. This needs exec: when it redirects a function call, the shell keeps a copy of the descriptors.
 run_in_background() { # FUNCTION ARGUMENT ...
   (
     exec </dev/null >/dev/null 2>&1
@@ -174,7 +174,7 @@ write_state() { # WORD ...
   printf '%s\n' "$*" >"$state_file.new" && mv -f "$state_file.new" "$state_file"
 }
 
-# The lock keeps Pacemaker's actions from running while the agent restores a deleted VIP or route.
+# Locks the agent's state file, so that no other action runs while the agent restores a deleted VIP or route.
 lock_state() {
   mkdir -p "$state_folder"
   exec 9>"$state_file.lock"
@@ -194,12 +194,13 @@ monitor() { :; }
 # metadata lists the reload action and no unique parameter has changed.
 reload() { exit "$OCF_ERR_UNIMPLEMENTED"; }
 
-# Pacemaker uses live migration only if the metadata lists both actions. It calls migrate_to on the old node, then
-# migrate_from on the new node, and then stop on the old node.
+# Pacemaker uses live migration only if the metadata lists both migrate_to and migrate_from. It calls migrate_to on the
+# old node, then migrate_from on the new node, and then stop on the old node.
 migrate_to() { :; }
 migrate_from() { start; }
 
-# An agent overrides this function to clean up before `refuse_action` ends a start or a monitor.
+# An agent overrides this function to clean up before a start or monitor fails on an invalid parameter or a missing
+# requirement.
 clean_up_before_refusal() { :; }
 
 main() { # ACTION

@@ -4,12 +4,12 @@
 # - `change_entry add|del WORD ...`, which calls ip;
 # - `list_entries [WORD ...]`, which prints all or the matching entries, one per line, without volatile fields.
 #
-# The state file holds the lines that appeared in the output of `list_entries` when the agent added its entry. The agent
-# therefore never claims or removes an entry that another program has added.
+# The state file holds the lines that ip has listed in addition since the agent added its route or rule. The agent
+# therefore never claims or removes a route or rule that another program has added.
 #
-# If the kernel rejects the entry, the start fails and the state file contains `absent`. Monitors then report no
-# failure. With `op start on-fail=ignore`, the rest of the resource group runs without the entry, as it did in
-# Keepalived. The state is also `absent` on a node that the parameter `nodes` does not list.
+# If the kernel rejects the route or rule, the start fails and writes `absent` to the state file. Monitors then report
+# no failure. With `op start on-fail=ignore`, the rest of the resource group still runs, as it did in Keepalived. The
+# state is also `absent` on a node that the parameter `nodes` does not list.
 
 family=${OCF_RESKEY_family:-ipv4}
 nodes=${OCF_RESKEY_nodes:-}
@@ -37,7 +37,7 @@ print_added_lines() {
   done
 }
 
-# True if the kernel still has every line that the state file records.
+# True if the kernel still has the route or rule, that is, if ip lists every line that is saved in the state file.
 is_entry_in_kernel() {
   lines=$(list_entries)
   while IFS= read -r line; do has_line "$lines" "$line" || return 1; done <"$state_file"
@@ -68,7 +68,7 @@ add_entry() { # WORD ...
   if is_entry_started "$@" && ! is_marked_absent; then return 0; fi
   before=$(list_entries)
   if ! problem=$(change_entry add "$@" 2>&1); then
-    # The entry may already exist, because Keepalived left it behind or the agent has lost its state file.
+    # The route or rule may already exist, because Keepalived left it behind or the agent has lost its state file.
     if is_only_matching_entry "$@"; then
       write_state "$added"
       return
@@ -82,14 +82,14 @@ add_entry() { # WORD ...
   if [ -n "$added" ]; then write_state "$added"; else fail_to_add_entry; fi
 }
 
-# True if the entry already exists and no other entry matches it. Sets `added` to its line. The agent then takes the
-# entry over without interrupting traffic. If several entries match, it must remove and add its entry to identify it.
+# True if the kernel already has exactly one matching route or rule, and sets `added` to its line. The agent can then
+# take it over without interrupting traffic. With several matches, the agent must delete and add its own to identify it.
 is_only_matching_entry() { # WORD ...
   case $problem in *'File exists'*) ;; *) return 1 ;; esac
   added=$(list_entries "$@")
   case $added in '' | *"$NEWLINE"*) return 1 ;; esac
-  # With the placement `add`, and for IPv6, the kernel also reports "File exists" for a route that is merely similar. An
-  # IPv6 route is therefore taken over only if its protocol shows that Keepalived added it.
+  # For IPv6, and for `ip route add`, the kernel also reports "File exists" for a route that is merely similar. An
+  # existing IPv6 route is therefore taken over only if its protocol shows that Keepalived added it.
   case ${placement:-}:$family:$added in
     add:*) return 1 ;;
     *:ipv6:*' proto 18'* | *:ipv6:*' proto keepalived'*) ;;
@@ -113,7 +113,7 @@ remove_entry() { # WORD ...
 
 start() { call_with_words add_entry "$ip_arguments"; }
 
-# A failure is ignored here, because it would abort the live migration of the whole resource group.
+# A failure to add the route or rule is ignored here, because it would abort the live migration of the whole group.
 migrate_from() { (start) || :; }
 
 stop() {
@@ -125,8 +125,8 @@ stop() {
 is_started() {
   validate
   if call_with_words is_entry_started "$ip_arguments"; then return 0; fi
-  # The kernel deletes a route together with its address or link. A recurring monitor, or a call from the watcher, adds
-  # the entry again, as Keepalived did. A probe does not.
+  # The kernel deletes a route together with its address or link. Like Keepalived, the agent then adds the route again.
+  # It does so in a recurring monitor or when the watcher daemon calls it, but not in a probe.
   if [ "${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ] && [ -z "${STATE_CHECKSUM:-}" ]; then return 1; fi
   lock_state
   [ -f "$state_file" ] || return 1

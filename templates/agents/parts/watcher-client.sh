@@ -1,5 +1,5 @@
-# This part starts the watcher, which passes the kernel's events about links and VIPs to the agents. Only the fast
-# profile installs the watcher.
+# This part starts the watcher, a daemon that passes the kernel's events about links and VIPs to the agents. The watcher
+# is installed only with `--agents fast`.
 
 watcher_program=${0%/*}/watcher.py
 watcher_folder=$state_folder/kp2pcm

@@ -1,7 +1,7 @@
 # This part handles parameters that are lists of shell-quoted words. Each list is split once, without filename
 # expansion.
 
-# Pacemaker does not preserve line feeds in parameters, so a word list refers to this variable instead.
+# Pacemaker does not preserve line feeds in parameters. A list of shell-quoted words writes $NEWLINE for a line feed.
 # shellcheck disable=SC2034 # used by eval
 NEWLINE='
 '
