@@ -12,7 +12,7 @@ import type { NodeInput } from '../translation.ts';
 import { createLinkResolver, findCopyRoot, listDirectory, statIfExists } from './disk-file-tree.ts';
 import type { Session } from './session.ts';
 
-/** The name under which standard input appears in messages, in generated files and in the file tree. */
+/** The file name under which standard input appears in messages and in generated files. */
 const standardInputName = '<stdin>';
 
 /** The input files and nodes that the command line arguments specify. */
@@ -20,16 +20,16 @@ interface Inputs {
   readonly nodes: readonly NodeInput[];
   /** The absolute path of the common directory of all files. */
   readonly root: string;
-  /** The absolute paths of the files' directories by their short names. Used only if the common directory is `/`. */
+  /** Maps a short display name of each input directory to its absolute path. Empty unless the files share only `/`. */
   readonly directories: ReadonlyMap<string, string>;
-  /** The absolute path of each given file, by its path in the file tree. It is undefined for standard input. */
+  /** Maps the display name of each input file to its absolute path. The path is undefined for standard input. */
   readonly files: ReadonlyMap<string, string | undefined>;
 }
 
 export interface InputRequest {
   readonly words: readonly string[];
   readonly cwd: string;
-  /** The names from --nodes, for which one shared file is read. */
+  /** The node names from --nodes. All these nodes share one configuration file. */
   readonly nodes?: readonly string[] | undefined;
   /** The node name to use if there is only one file. By default, it is derived from the file name. */
   readonly onlyName?: string | undefined;
@@ -40,9 +40,9 @@ interface Given {
   readonly name: string | undefined;
   /** The absolute path to open, or undefined for standard input. */
   readonly path?: string;
-  /** The absolute path from which names can be derived. Absent for a shell pipe, whose path has no meaning. */
+  /** The absolute path from which the node name and the displayed file name are derived. Absent for a pipe. */
   readonly place?: string;
-  /** True if the argument names the directory that contains the file. */
+  /** True if the command line argument is a directory in which keepalived.conf was found. */
   readonly isDirectory?: boolean;
 }
 
@@ -51,7 +51,9 @@ interface Given {
  */
 export const shellPipe = /^\/(?:dev\/fd\/\d+|dev\/stdin|proc\/(?:self|\d+)\/fd\/\d+)$/;
 
-/** Finds the nodes, their names and the common directory of the files, without reading a file. */
+/**
+ * Resolves the file arguments into nodes, node names and the common directory of the files. No file content is read.
+ */
 export function resolveInputs(request: InputRequest): Reported<Inputs> {
   const { words, cwd } = request;
   const given = words.map((word) => resolveFileArgument(word, cwd));
@@ -124,9 +126,9 @@ export function findKeepalivedConf(directory: string): string | undefined {
 }
 
 /**
- * Decides where a file's absolute includes are looked up: in the copy of its node's /etc/keepalived, or on this
- * machine.
- * A single keepalived.conf outside etc/keepalived is not treated as such a copy, because it may be stored anywhere.
+ * Decides whether absolute include paths refer to the copy of the node's files or to the machine that runs kp2pcm. If
+ * the only input is a keepalived.conf outside etc/keepalived, they refer to this machine, because such a file may be
+ * stored anywhere.
  */
 function chooseIncludeLookup({ place = '', isDirectory }: Given, isOnly: boolean): AbsoluteIncludes {
   const isTree = isDirectory || /\/etc\/keepalived\/[^/]+$/.test(place);
@@ -177,7 +179,9 @@ function toTreePath(
   return path === undefined ? standardInputName : `<${name ?? 'pipe'}>`;
 }
 
-/** Returns the nodes for which a file is read. A file can serve several nodes only if it is the only file. */
+/**
+ * Returns the nodes that use a configuration file. Several nodes can share a file only if it is the only input file.
+ */
 function createNodeInputs(
   file: Given,
   path: string,
@@ -189,7 +193,7 @@ function createNodeInputs(
   if (names.length > 0) return names.map((name) => ({ ...input, name, named: true }));
   const derivedName =
     onlyName ?? (file.isDirectory ? deriveNodeName(file) : nodeNameOfFile(file.place ?? ''));
-  // If the file name is not a valid node name, use the default name. Only an explicit node name can be an error.
+  // If the file name is not a valid node name, fall back to the default node name instead of reporting an error.
   const name = derivedName !== undefined && isNodeName(derivedName) ? derivedName : assumedNodeName;
   return [{ ...input, name, named: false }];
 }
@@ -248,7 +252,7 @@ export function reportUnreadYamlFiles(
   );
   return directories.flatMap((directory) => {
     const names = listDirectory(directory) ?? [];
-    // If the directory has a kp2pcm.yaml, files with similar names are probably copies of it and are ignored.
+    // If a directory has a kp2pcm.yaml, files with similar names are probably backup copies and get no warning.
     const isNamed = names.includes(companionName);
     const meant = isNamed
       ? [companionName].filter(() => directory !== root)
@@ -268,7 +272,7 @@ export function reportUnreadYamlFiles(
 
 function resemblesKp2pcmYaml(name: string): boolean {
   const [, stem = ''] = /^([a-z\d]+)[^.]*(?:\.(?:ya?ml|json|txt))+(?:\.\w+)?~?$/i.exec(name) ?? [];
-  // similarWord treats names with different digits as unrelated, so the digits are removed before the comparison.
+  // findSimilarName treats names with different digits as unrelated, so the digits are removed before the comparison.
   return similarWord(stem.replace(/\d/g, ''), ['kppcm']) !== undefined;
 }
 

@@ -54,7 +54,8 @@ export const emitted = {
 } as const;
 
 /**
- * Options by their flags. Each has a help text, and optionally a list of choices or a function that parses its value.
+ * A table of command line options, keyed by flags such as `-o, --output <dir>`. Each option has a help text, and may
+ * have a list of choices or a function that parses its value.
  */
 type OptionRows = Readonly<Record<string, string | readonly [string, readonly string[] | ValueReader]>>;
 type ValueReader = (word: string, before?: unknown) => unknown;
@@ -164,7 +165,7 @@ function listChoices(choices: readonly string[]): string {
 
 const common = { 'Input:': input, 'Cluster:': cluster };
 
-/** The options of a translation that make sense for all clusters of a survey at once. */
+/** The translation options that `kp2pcm survey` accepts, because they can apply to all clusters at once. */
 const surveyFlags = ['--keepalived', '--agents', '--fencing', '--manage-services'];
 
 function selectOptions(rows: OptionRows, names: readonly string[]): OptionRows {
@@ -174,8 +175,8 @@ function selectOptions(rows: OptionRows, names: readonly string[]): OptionRows {
 }
 
 /**
- * Commands that were added after the first release. If a configuration file has such a name, the argument still means
- * that file.
+ * The subcommands that were added after the first release of kp2pcm. To keep old command lines working, an argument
+ * such as `survey` still means a configuration file if a file of that name exists.
  */
 const laterCommands: readonly string[] = ['regenerate', 'survey'];
 
@@ -289,8 +290,8 @@ function parseNodeNames(list: string, previous: unknown = []): unknown {
 }
 
 /**
- * Parses the value of --keepalived. The default series 2.2 gives an empty string, because it must not select one
- * particular 2.2 release.
+ * Parses the value of --keepalived. `2.2` is the default, and gives an empty string so that it acts like an omitted
+ * option. It must not select one particular 2.2.x release.
  */
 function parseKeepalivedRelease(text: string): Release | '' {
   if (text === '2.2') return '';
@@ -356,7 +357,7 @@ export function parseArguments(
     .addHelpText('after', helpBelow)
     .commandsGroup('Commands (kp2pcm help COMMAND shows their options):')
     .configureHelp({
-      // Commander's list of choices is left out, because the help texts already name them.
+      // Leave out the list of choices that Commander appends to an option, because the help texts already name them.
       optionDescription: ({ description }) => description,
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace('[options] ', '')}`,
       visibleCommands: ({ commands }) => [...commands],
@@ -384,7 +385,7 @@ export function parseArguments(
     });
   }
   program.optionsGroup('Output:').version(version, '-V, --version', 'print the version');
-  // Setting the help option again lists it under the same heading.
+  // Define --help a second time, so that Commander lists it under the heading "Output:", next to --version.
   program.helpOption('-h, --help', 'print this help');
   let problem: string | undefined;
   try {
@@ -399,7 +400,7 @@ export function parseArguments(
   const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...given);
   const presentation = { diagnostics, color };
   if (problem !== undefined) {
-    // Commander appends "(Did you mean …?)" to its error. That suggestion becomes the help line.
+    // Commander appends "(Did you mean …?)" to its error. Move that suggestion to the `help` field of our message.
     const [summary = '', meant] = problem.split(/\n\(Did you mean |\?\)$/);
     const command = program.commands.find((candidate) => argv.includes(candidate.name()))?.name();
     const more = `kp2pcm ${command === undefined ? '' : `${command} `}--help shows the usage`;
@@ -458,8 +459,8 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
 }
 
 /**
- * Rejects translation options for the commands that work on many clusters. Commander would otherwise pass on any option
- * that comes before the subcommand.
+ * Returns an error text if `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
+ * Commander itself accepts every translation option that comes before the subcommand.
  */
 function findUnsupportedOption(command: Invocation['command'], options: Options): string | undefined {
   const own = optionsOf(command).filter(({ heading }) => heading === 'Options:');
@@ -479,7 +480,7 @@ export const examples = `  kp2pcm -o migration/ lb1=lb1.conf lb2=lb2.conf    wri
   kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh     write only migrate.sh
 `;
 
-/** The end of the help, below the commands. */
+/** The text that `--help` prints after the list of commands. */
 const helpBelow = `
 Settings in kp2pcm.yaml take precedence over the defaults above. An existing output directory
 keeps its cluster name, --agents, --addresses and --plain until you set them again.

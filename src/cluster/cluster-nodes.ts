@@ -8,7 +8,7 @@ import type { NodeInput } from '../translation.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
 
-/** Returns the nodes of the cluster. If only one file is given, at least one assumed peer is added. */
+/** Returns the nodes of the cluster. If the configuration of only one node is given, placeholder peers are added. */
 export function buildClusterNodes(
   inputs: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
@@ -31,8 +31,9 @@ export function buildClusterNodes(
 }
 
 /**
- * Adds an assumed node for each unicast peer in the only given file. With several peers, only one instance provides
- * addresses, because other instances may list the peers in a different order.
+ * Adds a placeholder node for each unicast peer when the configuration of only one node is given. If there are several
+ * peers, their addresses are taken from a single instance, because other instances may list the peers in a different
+ * order.
  */
 function addAssumedPeers(given: readonly ClusterNode[], only: NodeConfiguration): Reported<ClusterNode[]> {
   const all = only.instances.map((instance) => [
@@ -44,7 +45,7 @@ function addAssumedPeers(given: readonly ClusterNode[], only: NodeConfiguration)
   const sources = only.instances.map(({ sourceAddress }) => [sourceAddress.value, undefined]);
   const known = count === 1 ? [...rows, ...sources] : rows.slice(0, 1);
   const [own = [], ...others] = chooseLinks(known, count + 1);
-  // The assumed peers are called node2, node3 and so on, skipping the name of the given node.
+  // The placeholder peers are called node2, node3 and so on. A name that the real node already has is skipped.
   const names = Array.from({ length: count + 1 }, (_, index) => `node${index + 2}`);
   const assumed = names
     .filter((name) => name !== given[0]?.name)
@@ -77,7 +78,7 @@ export function listOtherPeers({ sourceAddress, unicastPeers }: VrrpInstance): V
   return unicastPeers.filter(({ address }) => addressKey(address) !== own);
 }
 
-/** Returns all VIPs of the instances, indexed by address key. */
+/** Returns all VIPs of the instances in a map, keyed by the normalised IP address. */
 export function indexVips(instances: readonly FailoverInstance[]): ReadonlyMap<string, VirtualAddress> {
   const all = instances.flatMap(({ addresses }) => addresses.map(({ first }) => first));
   return new Map(all.map((source) => [addressKey(source.address), source]));
@@ -86,12 +87,14 @@ export function indexVips(instances: readonly FailoverInstance[]): ReadonlyMap<s
 /** The maximum number of Corosync links. pcs 0.11.5 rejects a ninth address for a node. */
 export const mostLinks = 8;
 
-/** The address of each node on one network, in node order. An unknown address is undefined. */
+/**
+ * A candidate Corosync link: the address of each node on one network, in node order. Unknown addresses are undefined.
+ */
 type Link = readonly (IpAddress | undefined)[];
 
 /**
- * Returns the candidate Corosync links in the order of the instances. If there are too many, every interface gets one
- * link before any interface gets a second.
+ * Returns the candidate Corosync links, one for each VRRP instance, best first. If there are more than Corosync allows,
+ * the first link of every network interface is ranked before the others.
  */
 function rankLinks(instances: readonly FailoverInstance[], nodes: readonly string[]): Link[] {
   const candidates = instances
@@ -107,9 +110,9 @@ function rankLinks(instances: readonly FailoverInstance[], nodes: readonly strin
 }
 
 /**
- * Chooses the Corosync links, and returns each node's address on each link.
- * A link needs an address for every node. If no link is complete, no node gets an address, because a node name might
- * resolve to a different address family, which Corosync rejects.
+ * Chooses the Corosync links, and returns each node's address on each link. A link is usable only if the addresses of
+ * all nodes are known. Node names cannot fill the gaps, because a name might resolve to a different address family,
+ * which Corosync rejects. If no link is usable, no node gets an address.
  * @param rows the candidate links, best first
  */
 function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
@@ -128,8 +131,8 @@ function chooseLinks(rows: readonly Link[], nodes: number): string[][] {
 }
 
 /**
- * Returns each node's source address for an instance, or undefined for a node that is not a member. The members
- * exchange adverts, so these addresses are on the same network.
+ * Returns the address from which each node sends the adverts of an instance, or undefined for a node without that
+ * instance. The nodes exchange adverts, so these addresses are on the same network.
  */
 function listSourceAddresses(nodes: readonly string[], { members }: FailoverInstance): Link {
   return nodes.map((name) => {
@@ -139,8 +142,8 @@ function listSourceAddresses(nodes: readonly string[], { members }: FailoverInst
 }
 
 /**
- * Infers the source address of a member that does not configure one. It is the only address that all other members list
- * as a peer and this member does not.
+ * Infers the advert source address of a node that does not configure one. The result is the one address that all other
+ * nodes list in unicast_peer and that this node does not list.
  */
 function inferSourceFromPeers(member: Member, members: readonly Member[]): IpAddress | undefined {
   const [first, ...others] = members.filter((other) => other !== member).map(peersOf);
@@ -157,21 +160,21 @@ function peersOf({ configured: { unicastPeers } }: Member): Map<string, IpAddres
   return new Map(unicastPeers.map(({ address }) => [addressKey(address), address]));
 }
 
-/** A member of an instance, with the source address from which it is configured to send adverts. */
+/** One node's vrrp_instance, with the source address that it configures for its adverts. */
 interface Claim extends Member {
   readonly instance: string;
   readonly source: IpAddress;
 }
 
-/** A source address that a node cannot use, because it belongs to another node or is a VIP. */
+/** An advert source address that a node cannot use, because the address belongs to another node or is a VIP. */
 interface WrongSource {
   readonly claims: readonly [Claim, ...Claim[]];
   readonly isVirtual: boolean;
 }
 
 /**
- * Finds the unusable source addresses of each instance. If two nodes use the same address, the files do not show which
- * node really has it.
+ * Finds, for each instance, the advert source addresses that are VIPs or that several nodes use. A shared address is
+ * returned with all its nodes, because the configurations do not show which node really has the address.
  */
 export function findUnusableSources(
   instances: readonly FailoverInstance[],
@@ -191,7 +194,7 @@ export function findUnusableSources(
         return { claims, isVirtual: true };
       if (claims.length > 1) return { claims, isVirtual: false };
       const owner = owners.get(key);
-      // The same link-local address may be used on different links.
+      // Two nodes may use the same link-local source address in different instances, because the networks may differ.
       if (owner && owner.node !== claim.node && !isLinkLocal(claim.source))
         return { claims: [claim, owner], isVirtual: false };
       owners.set(key, claim);
@@ -210,16 +213,16 @@ function listConfiguredSources({ name, members }: FailoverInstance): Claim[] {
 }
 
 /**
- * True if Keepalived needs the source address to exist on the node. Since 2.1.0, it binds the socket of a unicast
- * instance to that address.
+ * True if Keepalived needs the advert source address to exist on the node. Since 2.1.0, Keepalived binds the socket of
+ * a unicast instance to that address.
  */
 function bindsToSourceAddress({ unicastPeers }: VrrpInstance, release: Release): boolean {
   return unicastPeers.length > 0 && isAtLeast(release, '2.1.0');
 }
 
 /**
- * Describes what happens when nodes share a source address, as observed with Keepalived 2.2.7. The kernel drops packets
- * that come from one of its own addresses.
+ * Describes what Keepalived does if several nodes configure the same advert source address (observed with 2.2.7). The
+ * node that really has the address ignores the others, because Linux drops packets from a local address.
  */
 export function describeSharedSourceEffect(configured: VrrpInstance, release: Release): string {
   return bindsToSourceAddress(configured, release)
