@@ -21,20 +21,23 @@ import { buildServiceColocations, buildServiceContributions } from './service.ts
 interface ServiceWords {
   readonly id: string;
   readonly unit: string;
-  /** The sentence that explains what replaces the weight of the check. */
+  /** The sentence for the report that says what replaces the `weight` line of the Keepalived check. */
   readonly weight: string;
   readonly where?: string;
-  /** The outcome of the `interval` line, if the monitor does not use the interval of the check. */
+  /** What the report says about the check's `interval` line. Set only if Pacemaker monitors at a different interval. */
   readonly interval?: FateInWords | undefined;
   /** The sentence that explains what happens when the service fails. */
   readonly failing?: string;
   /** The workaround for users who want systemd to keep managing the service. */
   readonly left: string;
-  /** The workaround for changing how many failures move the VIPs. */
+  /** The advice on how to change the number of service failures after which the VIPs move. */
   readonly patient: string;
 }
 
-/** Assigns outcomes to the lines of a check that a cluster service replaces. */
+/**
+ * Records for the report what becomes of each line of a vrrp_script or vrrp_track_process block, when a Pacemaker
+ * resource for the checked service replaces that block.
+ */
 function assignServiceOutcomes(
   definitions: readonly BoundDirective[],
   { id, unit, weight, interval, where = 'on every node', failing, left, patient }: ServiceWords,
@@ -119,7 +122,7 @@ function reportCheckBecomesService(
   { name, unit, idiom, definitions, tracked }: AskedService,
   nodes: string,
 ): Diagnostic {
-  // The unit name is only a guess if it was derived from a process name.
+  // The name of the systemd unit is only a guess if it was derived from a process name.
   const isGuess = idiom?.kind === 'service' && idiom.isGuess;
   return report(isGuess ? pacemakerFindings.unitGuessed : pacemakerFindings.serviceManaged, {
     summary: `${name} becomes the service ${unit}, ${isGuess ? 'whose name is taken from the process' : 'which the cluster starts and stops'}`,
@@ -132,8 +135,8 @@ function reportCheckBecomesService(
 }
 
 /**
- * Asks the user to review the notify script files of a group. The cluster still runs them, and they may stop the
- * service.
+ * Returns a sentence that asks the user to remove commands that stop or restart the systemd unit from the notify
+ * scripts. The cluster still runs those scripts.
  */
 function describeScriptFiles(group: MovingGroup, unit: string): string {
   const files = listNotifyScriptFiles(group);
@@ -160,8 +163,8 @@ function reportCheckReplacedByClone(groups: readonly [AskedService, ...AskedServ
 }
 
 /**
- * Warns that notify scripts no longer learn of a failed check, because a member of the resource group has replaced the
- * check.
+ * Warns that notify scripts will not be called when a service fails, because Pacemaker now monitors that service in
+ * place of the Keepalived check.
  */
 function reportMissingNotification({ service, group, definitions }: AskedService): Diagnostic {
   const name = service.name.value;
@@ -283,8 +286,8 @@ function reportCheckOfSingleNodeService(found: AskedService): Contribution {
 }
 
 /**
- * Reports instances that wait for each other: each may run only where the service of the next one runs, but that
- * service starts only with its own instance.
+ * Reports VRRP instances that would deadlock in Pacemaker. For example, A tracks a service that starts only with the
+ * VIPs of B, and B tracks a service that starts only with the VIPs of A.
  */
 function reportMutuallyWaitingInstances(distant: readonly AskedService[]): Diagnostic[] {
   const waits = distant.flatMap(({ group, home, effects, isGuess }) => {

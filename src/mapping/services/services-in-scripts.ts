@@ -35,7 +35,7 @@ export const notifiedService: Rule = {
   },
 };
 
-/** Returns the outcome of a notify script that a cluster service replaces. */
+/** Returns what the report says about a notify script that is replaced by a Pacemaker resource for its service. */
 function assignReplacedScriptOutcome({
   script,
   call,
@@ -61,8 +61,8 @@ function assignReplacedScriptOutcome({
 }
 
 /**
- * Reports each service that a notify script still starts despite --manage-services, unless another message covers that
- * script.
+ * Reports each service that a notify script still starts, although --manage-services was given. Scripts that already
+ * have their own message are skipped.
  */
 function reportRemainingStartScripts({ groups, services }: RuleContext): Diagnostic[] {
   const own = new Set(services.all.flatMap(({ units, found }) => (found ? [] : units)));
@@ -109,7 +109,7 @@ export const coveredScript: Rule = {
     } = context;
     const replaced = called.filter(({ isLeft }) => isLeft);
     const against = called.filter(({ isAgainst }) => isAgainst);
-    // Nodes that use the same file have the same line, which is reported only once.
+    // Nodes may share one keepalived.conf. Group the notify scripts by source line, so that each line is reported once.
     const lines = groupedBy(against, ({ script }) => lineOf(script.from.directive.span));
     const starts = {
       outcomes: replaced.flatMap(assignReplacedScriptOutcome),
@@ -165,7 +165,7 @@ export const serviceInScript: Rule = {
     const names = all.map(({ name }) => name.value);
     if (names.length === 0) return [];
     return groups.map((group): Contribution => {
-      // Other rules handle the scripts that only start or stop a service.
+      // Notify scripts that only start or stop a service are skipped here, because other mapping rules handle them.
       const scripts = listNotifyScripts(group).flatMap(({ script, call }) =>
         call || replaced.has(script) ? [] : [script],
       );
@@ -249,15 +249,15 @@ export const keepalivedInScript: Rule = {
     const found = cluster.configurations.flatMap((configuration) =>
       (configuration.actingScripts ?? []).flatMap((script) => {
         const isReplaced = script.check !== undefined && gone.has(`script ${script.check}`);
-        // The cluster does not run a replaced check. If that check stopped Keepalived, a failure of its service now
-        // counts as a failed check.
+        // A vrrp_script that a Pacemaker resource replaces no longer runs, so its commands matter only if they stopped
+        // Keepalived. A failure of the resource then counts as a failure of that script.
         if (isReplaced && script.call?.verb !== 'stop') return [];
         const effective = isReplaced ? { ...script, call: { verb: 'stop' as const, fails: true } } : script;
         const said = explainKeepalivedCommand(effective, configuration, cluster);
         return said ? [{ ...script, said }] : [];
       }),
     );
-    // The nodes usually have the same script, so equal findings are merged into one message.
+    // All nodes usually have the same script, so equal warnings about it are merged into one.
     const alike = groupedBy(found, ({ said, server, what }) => said.finding.code + (server ? '' : what));
     return [...alike.values()].map(reportScriptsThatControlKeepalived);
   },
@@ -265,7 +265,7 @@ export const keepalivedInScript: Rule = {
 
 interface Meaning {
   readonly finding: Finding;
-  /** The rest of the warning's first line, which follows the name of the script. */
+  /** What the script does to Keepalived, such as "starts Keepalived". The warning prints it after the script's name. */
   readonly does: string;
   readonly effect: string;
   readonly help: string;
@@ -286,8 +286,8 @@ function reportScriptsThatControlKeepalived(
     ]),
     help,
   });
-  // The files are named in the text of the step, because the source locations in a plan may only refer to configuration
-  // files.
+  // The script files are named in the instruction text, because the `from` list of a manual step may only refer to
+  // configuration files.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
     title: `Change what ${what} does`,
@@ -299,8 +299,8 @@ function reportScriptsThatControlKeepalived(
 }
 
 /**
- * Returns the advice for replacing a command that stops Keepalived. With preemption it also warns about failback, which
- * a stopped Keepalived never caused.
+ * Returns the advice to use a failing vrrp_script instead of a command that stops Keepalived. If an instance preempts,
+ * the advice adds that the VIPs will then fail back automatically.
  */
 function suggestCheckInsteadOfStop(change: string, { configurations }: FailoverCluster): string {
   const preempts = configurations.some(({ instances }) =>
@@ -363,8 +363,8 @@ function explainKeepalivedCommand(
 }
 
 /**
- * Describes the effect of a check that stops Keepalived. If the check also fails, it still moves the VIPs in Pacemaker,
- * provided that its weight is large enough.
+ * Describes how a vrrp_script that stops Keepalived behaves after the migration. If the script also exits with an
+ * error, that failure still moves the VIPs, provided that the script's weight is large enough.
  */
 function explainCheckThatStopsKeepalived(
   { check, call }: ActingScript,
@@ -381,7 +381,8 @@ function explainCheckThatStopsKeepalived(
       ...lost,
       effect: `With Pacemaker, only the failure of the check counts, with weight ${weight}.`,
     };
-  // Without preemption the VIPs never fail back, so the failed check has the same effect as the stopped Keepalived had.
+  // With nopreempt the VIPs never fail back. A failing vrrp_script then has the same effect as stopping Keepalived, so
+  // no warning is needed.
   if (instances.every(({ preempts }) => !preempts.value)) return undefined;
   return {
     ...lost,
@@ -402,8 +403,8 @@ function suggestEquivalentCheck({ checkers }: NonNullable<ActingScript['server']
 }
 
 /**
- * True if this real server is the only one of its virtual server, and no other node uses it. Each node then balances
- * only to itself, and the purpose of a notify_down script is probably a failover.
+ * True if a virtual server has only this real server, and no other node uses that real server. Each node then forwards
+ * only to itself, so a notify_down script is probably meant to cause a failover.
  */
 function isBalancingOnlyToItself(
   { server }: ActingScript,
