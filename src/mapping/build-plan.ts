@@ -48,11 +48,12 @@ import { checkNames } from './services/companion-names.ts';
 import { attachFollowedResource } from './services/service.ts';
 import { buildChecks } from './tracking/check-kinds.ts';
 
-/** The password warning lists at most this many further commands. */
+/** The warning about passwords in script commands shows the first such command and at most this many others. */
 const shownLines = 10;
 
 /**
- * Warns once about all script commands that contain a password, because the plan copies commands unchanged.
+ * Creates one warning that lists the script commands containing a password. kp2pcm copies those commands unchanged into
+ * its output.
  */
 function reportCommandPasswords(configurations: readonly NodeConfiguration[]): Diagnostic[] {
   const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
@@ -81,11 +82,9 @@ function reportCommandPasswords(configurations: readonly NodeConfiguration[]): D
 }
 
 /**
- * Applies all rules to the cluster and assembles the plan. Returns no plan if there is nothing for Pacemaker
- * to run.
- *
- * @param readerLines for each configuration, the lines that only control how it is read, such as includes and
- * variables
+ * Applies all translation rules to the Keepalived cluster and assembles the migration plan. Returns no plan if there is
+ * nothing for Pacemaker to run.
+ * @param readerLines the preprocessor lines of each keepalived.conf, such as includes and variable definitions
  */
 export function buildPlan(
   cluster: FailoverCluster,
@@ -127,7 +126,7 @@ export function buildPlan(
   };
 }
 
-/** A contribution to the plan, with the name of the rule that returned it. */
+/** The part of the migration plan that one translation rule produced, with the name of that rule. */
 type RuleResult = Contribution & { readonly rule: string };
 
 function applyRules<Context extends RuleContext>(
@@ -180,7 +179,7 @@ function assemblePlan(
   };
 }
 
-/** Concatenates one list, such as the resources, from all contributions in their order. */
+/** Concatenates the lists with this name, such as `resources`, from the results of all translation rules. */
 function collectList<Name extends Exclude<keyof Contribution, 'cluster'>>(
   made: readonly Contribution[],
   name: Name,
@@ -235,7 +234,10 @@ function buildPlanNodes(cluster: FailoverCluster, { companion }: TranslateOption
   }));
 }
 
-/** Merges the cluster settings of all rules. Each required setting is always provided by one of the rules. */
+/**
+ * Merges the cluster settings that the translation rules produced. Together, the rules always provide every required
+ * setting.
+ */
 function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
   const parts = made.flatMap(({ cluster }) => (cluster ? [cluster] : []));
   const settings = Object.assign({}, ...parts) as ClusterSettings;
@@ -243,9 +245,9 @@ function mergeClusterSettings(made: readonly Contribution[]): ClusterSettings {
 }
 
 /**
- * Adds to each resource group the members and meta attributes that other rules have contributed. Also sets
- * interleave on clones that appear in colocations or orders. Without interleave, restarting a clone on one
- * node would restart its dependent resources on all nodes.
+ * Adds to each resource group the members and meta attributes that the translation rules produced for it.
+ * Also sets interleave on clones that appear in colocation or order constraints. Without interleave, restarting a clone
+ * on one node would restart its dependent resources on all nodes.
  */
 function completeGroups(made: readonly Contribution[]): Resource[] {
   const groupMeta = groupedBy(collectList(made, 'groupMeta'), ({ group }) => group);
@@ -299,8 +301,8 @@ function buildPlanInstance(group: MovingGroup): PlanInstance {
 }
 
 /**
- * Creates a manual step for the lines whose default outcome is `manual`. Lines with the same instruction
- * share one step.
+ * Creates manual steps for the keepalived.conf lines that no translation rule handles and that the administrator must
+ * carry over. Lines with the same instruction share one step.
  */
 function createDefaultManualSteps(outcomes: readonly Fate[]): ManualStep[] {
   const left = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);

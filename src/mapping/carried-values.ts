@@ -4,11 +4,12 @@ import { spanOfPlace } from './contribution.ts';
 import { pacemakerFindings } from './findings.ts';
 
 /**
- * True if Pacemaker's tools store this text in the CIB unchanged.
- *
- * The tools write XML themselves. If a character that needs escaping follows a multibyte character, they cut
- * off the text or write invalid XML. They also turn a tab into four spaces and a line feed into a backslash
- * and an n. Tests of cibadmin 2.1.5 with random texts found no other changes. pcs rejects an empty value.
+ * True if pcs and Pacemaker's tools store this text in the CIB unchanged.
+ * - pcs rejects an empty value.
+ * - Pacemaker's tools cut off the text or write invalid XML if a character that needs XML escaping follows a multibyte
+ * character.
+ * - They turn a tab into four spaces, and a line feed into a backslash and an n.
+ * Tests of cibadmin 2.1.5 with random texts found no other changes.
  */
 export function isCarried(text: string): boolean {
   return text !== '' && !/[\p{Cc}\p{Cs}\ufffe\uffff]/u.test(text) && !/[^ -~].*[&<"]/su.test(text);
@@ -18,7 +19,8 @@ export function isCarried(text: string): boolean {
 export function reportUnstorableValues({ resources, alerts, secrets }: PlanBody): Diagnostic[] {
   const placeholders = new Set(secrets.map(({ placeholder }) => placeholder));
   const isUnstorable = (owner: string, name: string, value: string) => {
-    // A value that equals the placeholder of another parameter's secret would be replaced with that secret.
+    // Passwords are stored in the plan as `@secret:…@` placeholders. An ordinary value that equals such a placeholder
+    // would wrongly be replaced with the password.
     const isTaken = placeholders.has(value) && value !== `@secret:${owner}:${name}@`;
     return isTaken || !isCarried(value);
   };

@@ -4,10 +4,10 @@ export const checkerUnitPath = `/etc/systemd/system/${checkerUnit}`;
 export const checkerFilePath = '/etc/keepalived/keepalived-checker.conf';
 
 /**
- * The unit file of the health checker. It is a separate unit rather than a drop-in for keepalived.service, so
- * it has no effect before the cutover, even if Keepalived restarts. After the cutover, keepalived.service
- * stays stopped and disabled, and starting either unit stops the other. Type=simple works with every
- * Keepalived release, whereas the packaged units differ by build.
+ * The systemd unit file that runs Keepalived as an LVS health checker.
+ * - It is not a drop-in for keepalived.service, so a restart of Keepalived before the cutover does not activate it.
+ * - After the cutover, keepalived.service stays stopped and disabled. Starting either unit stops the other.
+ * - It uses Type=simple, which works with every Keepalived release. The packaged units differ by build.
  */
 export const checkerUnitText = `[Unit]
 Description=Keepalived as health checker: it balances services, and Pacemaker holds the addresses

@@ -26,10 +26,12 @@ import { pacemakerFindings } from './findings.ts';
 export type RuleOutcome = FateInWords & { readonly directive: BoundDirective };
 
 /**
- * The positions that a member can have in a resource group. Pacemaker starts the members in this order and
- * stops them in reverse. First come the resources that must run before clients reach the VIPs, such as a file
- * system. Then follow the VIPs, the routes and rules, the services that bind to the VIPs, and last the agent
- * that reports the move.
+ * The positions that a member can have in a resource group, in start order:
+ * 1. resources that must run before clients reach the VIPs, such as a file system
+ * 2. the VIPs
+ * 3. routes and policy rules
+ * 4. services that bind to the VIPs
+ * 5. the agent that triggers the notify scripts
  */
 export const memberPlaces = [
   'before addresses',
@@ -40,8 +42,8 @@ export const memberPlaces = [
 ] as const;
 
 /**
- * The lists of the plan to which a rule can add elements. The files of the kp2pcm agents that resources use
- * are added automatically.
+ * The lists in the migration plan, such as resources and constraints, to which a translation rule can add elements. A
+ * rule need not add the files of kp2pcm's resource agents, because they are added automatically.
  */
 type PlanLists = Omit<
   PlanBody,
@@ -57,15 +59,17 @@ type PlanLists = Omit<
   | 'plain'
 >;
 
-/** The resources, constraints, outcomes and messages that a rule adds to the plan. */
+/** The resources, constraints, outcomes and messages that one translation rule adds to the migration plan. */
 export interface Contribution extends Partial<PlanLists> {
-  /** Additional members for the resource groups that the rule `instance` creates, in start order. */
+  /**
+   * Resources to add to existing resource groups, in start order. The translation rule `instance` creates those groups.
+   */
   readonly groupMembers?: readonly {
     readonly group: string;
     readonly place: (typeof memberPlaces)[number];
     readonly members: readonly string[];
   }[];
-  /** Additional meta attributes for resource groups that another rule creates. */
+  /** Meta attributes to add to resource groups that another translation rule creates. */
   readonly groupMeta?: readonly { readonly group: string; readonly meta: Readonly<Record<string, string>> }[];
   readonly cluster?: Partial<Omit<ClusterSettings, 'origins'>> & {
     readonly origins?: Partial<ClusterSettings['origins']>;
@@ -83,7 +87,7 @@ export function findGlobalLines(
   return blocks.flatMap((block) => childrenNamed(block, ...keywords));
 }
 
-/** Converts a source location that is stored in the plan to the span that a message needs. */
+/** Converts a source position in the plan (file, line and column) to the source range that a warning or error needs. */
 export function spanOfPlace(place: Place | undefined): Span | undefined {
   return place && { ...place, endLine: place.line, endColumn: place.column };
 }
@@ -97,8 +101,8 @@ export function placesOf(sources: readonly (BoundDirective | Span | undefined)[]
 }
 
 /**
- * Gives the same outcome to several directives. The kinds `approximate` and `manual` also require a
- * workaround.
+ * Records the same translation outcome for several keepalived.conf lines. The outcomes `approximate` and `manual` also
+ * require a workaround.
  */
 export function assignOutcome<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
@@ -126,8 +130,8 @@ export function createOrigin(
 }
 
 /**
- * Creates the manual step, the warning and the outcomes for lines that the administrator must carry over
- * before the migration. The lines inside their blocks get the same outcome.
+ * Creates the manual step, the warning and the outcomes for keepalived.conf lines that the administrator must carry
+ * over before the migration. If such a line opens a block, the lines in the block are included.
  */
 export function requireManualStep(
   title: string,
@@ -239,7 +243,7 @@ export function formatNodeNames(
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** The purpose of each kp2pcm agent, for the report and the scripts. */
+/** A short description of each of kp2pcm's resource agents, which the report and the migration scripts show. */
 const purposes: Readonly<Record<AgentName, string>> = {
   vip: 'agent for VIPs that move without downtime or have options that IPaddr2 lacks',
   address: 'variant of the vip agent, for VIPs that IPaddr2 would add differently from Keepalived',
@@ -257,7 +261,10 @@ const purposes: Readonly<Record<AgentName, string>> = {
   vmac: 'agent for interfaces with a virtual MAC address',
 };
 
-/** Returns the file of a kp2pcm agent, preceded by the files of the agents that it is based on. */
+/**
+ * Returns the files to install for one of kp2pcm's resource agents: first any agents that it builds on, then the agent
+ * itself.
+ */
 function collectAgentFiles(name: AgentName): PlanFile[] {
   const behind = agentBehind(name);
   const own: PlanFile = {

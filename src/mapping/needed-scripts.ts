@@ -11,8 +11,8 @@ import { fifosOf, findOwnersToNotify } from './model/notify-owners.ts';
 import type { Rule, RuleContext } from './rule.ts';
 
 /**
- * Lists the script files that checks, notify scripts and FIFO readers run on each node. The plan does not
- * install these files, so they must already exist.
+ * Lists the script files that each node needs for track scripts, notify scripts and FIFO scripts. The migration does
+ * not install these files, so they must already exist.
  */
 export function findNeededScripts({ cluster, groups, checks, services }: RuleContext): NeededScript[] {
   const found = new Map<string, NeededScript>();
@@ -70,8 +70,8 @@ export const scriptSecurity: Rule = {
 };
 
 /**
- * True if root runs the script and it is outside the system's bin directories, so that another user might be
- * able to modify it.
+ * True if a script runs as root and is outside the system's bin directories. Another user might be able to modify such
+ * a script.
  */
 export function isCustomScriptRunAsRoot({ user = 'root', access, path }: NeededScript): boolean {
   return user === 'root' && access !== 'look' && !/^\/(?:usr\/)?s?bin\//.test(path);

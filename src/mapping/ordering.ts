@@ -19,10 +19,10 @@ export function createOptionalStartOrder(first: string, second: string, origin: 
 }
 
 /**
- * Returns the colocation of a resource group with a cloned service, and the optional orders that go with it.
- * The VIPs leave a node only after the service has started on the next node, just as Keepalived waited for
- * its check to succeed. Without the orders, Pacemaker would move the VIPs while the service is starting, and
- * move them back if the start fails.
+ * Colocates a resource group with a cloned service, and adds optional order constraints.
+ * They keep the VIPs in place until the service has started on the new node, just as Keepalived waited for its check to
+ * succeed. Otherwise Pacemaker would move the VIPs while the service is starting, and move them back if the start
+ * fails.
  */
 export function colocateWithClone(
   colocation: Colocation,
@@ -42,8 +42,8 @@ export function colocateWithClone(
     symmetrical: false,
     origin: { ...origin, why },
   };
-  // An order on a group affects only starts and stops, so a migration needs its own order on the group's
-  // first member. If the clone starts after the group, that order would form a cycle, which Pacemaker rejects.
+  // An order constraint on a resource group does not delay a live migration, so the group's first member needs its own
+  // constraint. That constraint is left out if the clone starts after the group, because Pacemaker rejects a cycle.
   const waitsForClone = form === 'migrating' && !cloneStartsAfterGroup;
   const migration =
     waitsForClone && first ? [createOptionalStartOrder(clone, first.id, { ...origin, why })] : [];

@@ -7,15 +7,18 @@ import type { RuleOutcome } from './contribution.ts';
 import type { ExampleNames } from './default-outcomes/entry.ts';
 import { defaultOutcomeOf } from './default-outcomes/index.ts';
 
-/** The `rule` that plan.json records for a default outcome. The value is part of the plan format. */
+/**
+ * The value of `rule` in plan.json for a line that no translation rule handled. It is part of the file format and must
+ * not change.
+ */
 export const defaultRuleName = 'disposition';
 
 /**
- * Gives every directive of the input exactly one outcome. If Keepalived ignores a directive or does not know
- * it, that is its outcome. Otherwise the outcome from a rule applies, and failing that the default outcome of
- * the keyword.
- *
- * Throws if two rules give different outcomes to one directive, because that is a bug in kp2pcm.
+ * Gives every keepalived.conf directive exactly one outcome, the first of these that applies:
+ * 1. `unknown` or `ignored`, if Keepalived does not use the directive
+ * 2. the outcome from a translation rule
+ * 3. the default outcome of the keyword
+ * Throws if two translation rules give different outcomes to one directive, because that is a bug in kp2pcm.
  */
 export function decideOutcomes(
   configurations: readonly NodeConfiguration[],
@@ -69,8 +72,8 @@ const emptyBlockOutcome = {
 } as const;
 
 /**
- * True if a block has no effective lines, as templates often produce. A block with a name never counts as
- * empty, because the name alone has an effect.
+ * True if a block contains no line that Keepalived uses. Configuration templates often produce such blocks. A named
+ * block never counts as empty, because its name alone has an effect.
  */
 function isEmptyBlock(
   { directive: { block, words }, children }: BoundDirective,
@@ -105,13 +108,13 @@ function createReaderOutcome({ kind, label, effective, span }: ReaderLine): Fate
 }
 
 /**
- * Merges the outcomes of a line that several nodes read from a shared file, and keeps the worst of them. A
- * line that a sequence repeats keeps one outcome for each expansion.
+ * If several nodes read the same line from a shared file, keeps only the worst of that line's outcomes. A line that
+ * `~SEQ` repeats keeps one outcome for each repetition.
  */
 function mergeOutcomesOfSharedLines(settled: readonly Fate[]): Fate[] {
   const isCondition = ({ rule, path }: Fate) => rule === 'reader' && path.startsWith('@');
-  // If a line with an `@id` condition applies on some node, its directive has the outcome, and the condition
-  // needs none.
+  // An `@id` condition gets an outcome only if it matches no node. Otherwise the directive after the condition already
+  // provides the outcome for that line.
   const holding = new Set(settled.filter((outcome) => !isCondition(outcome)).map(lineOf));
   const merged = new Map<string, Fate>();
   for (const outcome of settled) {

@@ -9,16 +9,22 @@ interface Verdict {
   readonly reason: string;
 }
 
-/** A directive in the block where Keepalived reads it, which can differ from the block where it is written. */
+/**
+ * A directive of keepalived.conf, assigned to the block in which Keepalived reads it. After a misplaced brace, that is
+ * not the block that the author intended.
+ */
 export interface BoundDirective {
   readonly directive: Directive;
-  /** Whether the line is a keyword with its arguments or an entry of a list. */
+  /** Whether the line is a keyword with its arguments, or an entry of a list such as virtual_ipaddress. */
   readonly kind: 'keyword' | 'entry';
   /** A readable path without any secrets, such as `vrrp_instance VI_1/virtual_ipaddress/10.0.0.5/24`. */
   readonly path: string;
   /** The keywords from the top level down to this directive. For a list entry, they end with the list's keyword. */
   readonly keywords: readonly string[];
-  /** The table row of the keyword, or of the list that contains the entry. It is absent for an unknown keyword. */
+  /**
+   * The definition of this keyword in kp2pcm's table of Keepalived keywords. A list entry has the definition of its
+   * list, and an unknown keyword has none.
+   */
   readonly spec?: DirectiveSpec;
   readonly children: readonly BoundDirective[];
   readonly verdict?: Verdict;
@@ -63,8 +69,8 @@ export function childrenNamed({ children }: BlockContent, ...keywords: readonly 
 }
 
 /**
- * Caches the lines of each block by keyword, because about sixty keywords are looked up in every instance. The cache
- * stays valid because a bound block never changes.
+ * Caches the lines of each configuration block by keyword, because about sixty keywords are looked up in every
+ * vrrp_instance. The lines of a block never change, so the cache stays valid.
  */
 const indexes = new WeakMap<readonly BoundDirective[], ReadonlyMap<string, readonly BoundDirective[]>>();
 
@@ -83,20 +89,29 @@ function isUsedKeywordLine({ kind, verdict }: BoundDirective): boolean {
   return kind === 'keyword' && !verdict;
 }
 
-/** Returns the entries of all lists with these keywords. Keepalived combines repeated lists. */
+/**
+ * Returns the entries of all list blocks, such as virtual_ipaddress, that have one of these keywords. Keepalived
+ * combines repeated lists.
+ */
 export function entriesOf(bound: BlockContent, ...keywords: readonly string[]): BoundDirective[] {
   return childrenNamed(bound, ...keywords).flatMap((block) =>
     block.children.filter((child) => child.kind === 'entry' && !child.verdict),
   );
 }
 
-/** Returns the word as it is written in the file, or undefined if it comes from an expanded definition. */
+/**
+ * Returns a word as it is written in keepalived.conf, or undefined if the word results from expanding a `$NAME`
+ * variable.
+ */
 export function sourceTextOf({ value, quoted, span }: Word): string | undefined {
   const text = quoted ? `"${value}"` : value;
   return span.line === span.endLine && span.endColumn - span.column === text.length ? text : undefined;
 }
 
-/** Returns the position and source text of consecutive words, or undefined if they are not written so in the file. */
+/**
+ * Returns the position and source text of consecutive words. Returns undefined if the words do not appear literally on
+ * one line of keepalived.conf.
+ */
 export function getSourceOfWords({ text, words }: Directive, first: number, last: number) {
   const [from, to] = [words[first], words[last]];
   if (!from || !to || from.span.file !== to.span.file || from.span.line !== to.span.line) return undefined;
@@ -118,7 +133,7 @@ function findWordOffset(words: readonly Word[], index: number, text: string): nu
   return offset;
 }
 
-/** Returns the spaces that indent a new line to the column of this position. */
+/** Returns as many spaces as are needed to indent a new line to the column of the given source position. */
 export function indentOf(at: Span): string {
   return ' '.repeat(at.column - 1);
 }

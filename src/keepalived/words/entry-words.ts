@@ -6,7 +6,7 @@ import type { BoundDirective } from './bound-directive.ts';
 import { type Family, type IpAddress, type Network, parseIpAddress, readNetwork } from './ip-address.ts';
 import { type ReadingLog, readStrictInteger } from './reading-log.ts';
 
-/** Reports that Keepalived ignores an entry. */
+/** Reports that Keepalived ignores a whole list entry, such as a VIP or a route. */
 export function reportDroppedEntry(
   log: ReadingLog,
   entry: BoundDirective,
@@ -23,7 +23,7 @@ export function reportDroppedEntry(
   });
 }
 
-/** Reports that Keepalived uses an entry but ignores something in it. */
+/** Reports that Keepalived uses a list entry, such as a VIP or a route, but ignores one of its options. */
 export function reportIgnoredOption(
   log: ReadingLog,
   entry: BoundDirective,
@@ -48,16 +48,19 @@ export function reportSettingWithoutEffect(line: BoundDirective, reason: string,
   });
 }
 
-/** The reason why an entry failed: a value is missing, which makes Keepalived exit, or the entry is invalid. */
+/**
+ * The reason why a list entry, such as a route, cannot be parsed. Either an option lacks its value, which makes
+ * Keepalived exit, or a word is invalid.
+ */
 type Failure = { readonly lacksWordAfter: Word } | { readonly reason: string; readonly at: Word };
 
 /**
- * A cursor over the words of a list entry, which reads its options from left to right as Keepalived does. Only the
- * first failure is recorded, and it ends the entry.
+ * Reads the words of a list entry, such as a VIP or a route, from left to right as Keepalived does. Reading stops at
+ * the first failure, and only that failure is recorded.
  */
 export class EntryWords {
   readonly entry: BoundDirective;
-  /** The address family, once an option has decided it. */
+  /** The address family of the VIP, route or rule. It is undefined until one of the options implies IPv4 or IPv6. */
   family: Family | undefined;
   private readonly words: readonly Word[];
   readonly log: ReadingLog;
@@ -115,7 +118,6 @@ export class EntryWords {
     this.index++;
   }
 
-  /** Skips all remaining words of the entry. */
   skipRemainingWords(): void {
     this.index = this.words.length;
   }
@@ -124,7 +126,10 @@ export class EntryWords {
     this.failure ??= { reason, at: this.last };
   }
 
-  /** Reads the next word as a decimal number from 0 to `high`. Any other word drops the entry. */
+  /**
+   * Reads the next word as a decimal number from 0 to `high`. If the word is not such a number, the whole list entry is
+   * invalid.
+   */
   readInteger(what: string, high = 4_294_967_295): number {
     const text = this.readWord();
     const value = readStrictInteger(text, 0, high);
@@ -132,7 +137,10 @@ export class EntryWords {
     return value ?? 0;
   }
 
-  /** Reads the next word as an IP address without a prefix length. Any other word drops the entry. */
+  /**
+   * Reads the next word as an IP address without a prefix length. If the word is not such an address, the whole list
+   * entry is invalid.
+   */
   readAddress(what: string): IpAddress | undefined {
     const text = this.readWord();
     const address = parseIpAddress(text);
@@ -147,19 +155,19 @@ export class EntryWords {
     return network;
   }
 
-  /** Sets the address family of the entry. If the entry already has the other family, it is dropped. */
+  /** Sets the address family of the VIP, route or rule. Mixing IPv4 and IPv6 makes the whole list entry invalid. */
   requireAddressFamily(family: Family | undefined): void {
     if (family === undefined || this.family === family) return;
     if (this.family === undefined) this.family = family;
     else this.dropEntry('it mixes IPv4 and IPv6');
   }
 
-  /** Reports that Keepalived ignores an option but keeps the entry. */
+  /** Reports that Keepalived ignores one option but still uses the VIP, route or rule. */
   ignoreOption(what: string, reason: string): undefined {
     reportIgnoredOption(this.log, this.entry, what, reason);
   }
 
-  /** Reports the recorded failure, if there is one. Returns true if Keepalived uses the entry. */
+  /** Reports the parse failure of the list entry, if there was one. Returns true if Keepalived uses the list entry. */
   finishEntry(kind: string): boolean {
     if (!this.failure) return true;
     if ('lacksWordAfter' in this.failure) {

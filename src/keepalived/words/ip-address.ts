@@ -99,7 +99,10 @@ function parseIpv6Groups(text: string): number[] | undefined {
   return groups;
 }
 
-/** True if the address is in 224.0.0.0/4 or ff00::/8. With `link-local`, an IPv6 address must also have scope 2. */
+/**
+ * True if the address is in 224.0.0.0/4 or ff00::/8. If `scope` is `link-local`, an IPv6 address must also have
+ * link-local multicast scope, as in ff02::12.
+ */
 export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-local'): boolean {
   if (family === 'ipv4') return value >> 28n === 14n;
   return value >> 120n === 0xffn && (scope === 'any' || ((value >> 112n) & 15n) === 2n);
@@ -108,18 +111,18 @@ export function isMulticast({ family, value }: IpAddress, scope: 'any' | 'link-l
 /** A network in a route or routing rule, such as its destination. */
 export interface Network {
   readonly family: Family;
-  /** The address as written, which may have host bits set. It is absent for `default`, which matches all addresses. */
+  /** The network address as written, which may have host bits set. It is absent for the network `default`. */
   readonly address?: IpAddress | undefined;
   readonly prefixLength: number;
 }
 
 /**
- * Parses ADDR[/PREFIX]. The words default, any and all give `default`, which has no address family yet. Returns
- * undefined for any other text.
+ * Parses ADDR[/PREFIX]. Returns `default` for the words default, any and all, which do not imply an address family.
+ * Returns undefined for invalid text.
  */
 export function readNetwork(text: string, word: Word, log: ReadingLog): Network | 'default' | undefined {
   if (['default', 'any', 'all'].includes(text)) return 'default';
-  // Releases up to 2.0.7 wrote `inet6 default` as `default6`.
+  // Keepalived up to 2.0.7 uses the word `default6` for `inet6 default`.
   if (text === 'default6') return { family: 'ipv6', prefixLength: 0 };
   const [host, length] = splitAtFirst(text, '/');
   const address = parseIpAddress(host);
@@ -131,9 +134,9 @@ export function readNetwork(text: string, word: Word, log: ReadingLog): Network 
 }
 
 /**
- * Parses a prefix length as Keepalived does. It uses the leading digits, and replaces a value that is too large, such
- * as a netmask, with 32 or 128. With `isHeld`, the address is assigned to an interface, so an accidental /0 is an
- * error.
+ * Parses a prefix length as Keepalived does: only the leading digits count, and a value that is too large, such as a
+ * netmask, becomes 32 or 128.
+ * @param isHeld true if the address is assigned to an interface, where an accidental /0 is an error
  */
 export function readPrefixLength(
   text: string,
@@ -158,14 +161,14 @@ export function readPrefixLength(
   return used;
 }
 
-/** Turns `default` into a /0 network of the entry's address family, or of IPv4 if the entry has no family. */
+/** Turns the network `default` into a /0 network of the given address family, or of IPv4 if no family is given. */
 export function resolveDefaultNetwork(network: Network | 'default', family: Family | undefined): Network {
   return network === 'default' ? { family: family ?? 'ipv4', prefixLength: 0 } : network;
 }
 
 export interface ServerAddress {
   readonly address: IpAddress;
-  /** The port of the server, or 0 if none was given. */
+  /** The port of the virtual server or real server, or 0 if none was given. */
   readonly port: number;
 }
 

@@ -30,9 +30,9 @@ interface Displacement {
 }
 
 /**
- * Removes the follow-up messages of a misplaced brace or of an unknown keyword with a block. These are the messages
- * about the misplaced lines, and about the block that lacks those lines. An error about that block is kept, and is
- * moved to the position of the cause.
+ * Removes the messages that are only consequences of a misplaced brace or of an unknown block. Such a mistake puts
+ * lines into the wrong block, which causes messages about those lines and about the block that lacks them. An error
+ * about the incomplete block is kept, but then points to the mistake.
  */
 export function removeFollowUpMessages(
   diagnostics: readonly Diagnostic[],
@@ -48,14 +48,15 @@ export function removeFollowUpMessages(
     ...findLinesAfterEarlyBrace(statements),
     ...findLinesAfterUnknownBlock(statements, spilled),
   ].filter(
-    // All lines of an expanded definition share one position, so cause and effect cannot be told apart there.
+    // All lines that a multi-line `$NAME` variable expands to share one source position, so a mistake in them cannot be
+    // told from its consequences.
     ({ at, owner }) => !owner || positionKeyOf(owner.span) !== positionKeyOf(at),
   );
   if (found.length === 0) return diagnostics;
   return diagnostics.flatMap((diagnostic) => {
     const { at, severity, notes } = diagnostic;
     if (!at) return diagnostic;
-    // A note about an overridden line is also a follow-up message if the overriding line is misplaced.
+    // The message "this line is overridden" is also a mere consequence if the overriding line is in the wrong block.
     const isOverridden = diagnostic.code === keepalivedFindings.overridden.code;
     const places = [at, ...(isOverridden ? notes.flatMap((note) => note.at ?? []) : [])];
     const isInMisplacedLines = ({ lines: [first, last], at: { file } }: Displacement) =>
@@ -76,7 +77,8 @@ function findLinesAfterMissingBrace(statements: readonly Statement[]): Displacem
   if (found.length === 0) return [];
   const blocks = directivesOf(statements).flatMap(({ block }) => block ?? []);
   return found.map(({ before, owner }) => {
-    // The misplaced lines end at the }, which was meant for the outer block but closes the inner one.
+    // A } is missing, so the } that was meant for the outer block closes the inner block. The misplaced lines end
+    // there.
     const around = blocks.find((block) => block.statements.includes(before));
     const last = around?.close?.line ?? before.block?.close?.line ?? before.span.endLine;
     return { at: before.span, lines: [before.span.line, last], owner };
@@ -92,7 +94,10 @@ function findLinesAfterEarlyBrace(statements: readonly Statement[]): Displacemen
   });
 }
 
-/** Finds the lines that are misplaced by an unknown block. They reach to the end of the surrounding block. */
+/**
+ * Finds the lines that Keepalived misreads because an unknown keyword has a block. They extend from that keyword to the
+ * end of the surrounding block.
+ */
 function findLinesAfterUnknownBlock(
   statements: readonly Statement[],
   spilled: ReadonlySet<string>,
@@ -140,15 +145,16 @@ const rejectionCodes = codesOf(
   keepalivedFindings.surplusWords,
 );
 /**
- * The codes of errors that describe only an effect, and absorb the message about its cause. KP301 comes from a later
- * stage, and means that no instance has an address.
+ * The codes of errors that state only the effect of a mistake. A message that states the cause is merged into such an
+ * error. KP301 is the translation's error that no instance has a VIP.
  */
 const fatalCodes = new Set([
   ...codesOf(keepalivedFindings.fatalValue, keepalivedFindings.vrrpNotStarted),
   'KP301',
 ]);
 /**
- * The codes of the messages that explain more than the error they cause. Their summary replaces the error's summary.
+ * The codes of messages that state the cause of an error, such as an unclosed block. When the two are merged, the
+ * summary of the cause is shown.
  */
 export const causes = codesOf(
   parserFindings.unclosedBlock,
@@ -161,13 +167,17 @@ const { code: ofOtherRelease } = keepalivedFindings.keywordOfOtherRelease;
 const { code: onceForAll } = mistakeFindings.scriptSecurity;
 const { code: template } = mistakeFindings.template;
 const { code: conflict } = mistakeFindings.mergeConflict;
-/** A note about an overridden line is dropped inside a merge conflict, where it is to be expected. */
+/**
+ * The message "this line is overridden" is not shown inside a Git merge conflict, where duplicate lines are expected.
+ */
 const { code: overridden } = keepalivedFindings.overridden;
 
 /**
- * Merges the messages about the same mistake into one. If one message explains what a word was meant to be and another
- * only rejects the word, the first is kept and gets the detail of the second. If the mistake makes Keepalived exit, the
- * error is kept and gets the reason and the suggestion. An error is never dropped in favour of a warning.
+ * Merges the messages about the same mistake into one.
+ * - If one message explains what a word was meant to be and another only rejects the word, the explanation is kept. It
+ * gets the detail text of the rejection.
+ * - If the mistake makes Keepalived exit, that error is kept. It gets the reason and the suggested fix.
+ * - An error is never dropped in favour of a warning.
  */
 export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const lines = new Map<string, Diagnostic[]>();
@@ -200,7 +210,7 @@ function listLineKeys(at: Span | undefined): string[] {
   return Array.from({ length: at.endLine - at.line + 1 }, (_, index) => `${at.file}:${at.line + index}`);
 }
 
-/** Returns the message that makes this message redundant, if there is one. */
+/** Returns another message about the same source position that makes the given message redundant, if there is one. */
 function findSupersedingMessage(
   diagnostic: Diagnostic,
   lines: ReadonlyMap<string, readonly Diagnostic[]>,
@@ -211,15 +221,17 @@ function findSupersedingMessage(
     (other) => other.at && spansOverlap(at, other.at),
   );
   const errors = here.filter((other) => fatalCodes.has(other.code));
-  // If two errors point to the same word, the error that names the word is preferred to one that names the instance.
+  // If two errors point to the same word, the more specific one is kept, not the one about the whole vrrp_instance.
   const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
-  // If several messages name the same word, the one about a keyword of another release is preferred as the cause.
+  // If several messages could explain a rejected word, the preferred one says that the keyword belongs to another
+  // Keepalived release.
   const reasons = here.filter((other) => causes.has(other.code) && mentionsSameWord(other, diagnostic));
   const cause = reasons.find((other) => other.code === ofOtherRelease) ?? reasons[0];
   if (cause && cause !== diagnostic && (causes.has(code) || code === unknownKeyword)) return cause;
   if (error && (rejectionCodes.has(code) || characterMistakeCodes.has(code))) return error;
-  // An error that was moved to its cause shares the same span object. Other errors merely overlap with it.
+  // removeFollowUpMessages makes an error point to its cause by reusing the cause's span object. Comparing the objects
+  // excludes errors that merely overlap.
   if (causes.has(code)) return errors.find((other) => other.at === at);
   const meaning = here.find((other) => other !== diagnostic && explanatoryCodes.has(other.code));
   if (meaning?.code === conflict)
@@ -231,8 +243,8 @@ function findSupersedingMessage(
 }
 
 /**
- * True if a message mentions the word that another message quotes. Comparing positions is not enough, because all lines
- * of an expanded definition share one position.
+ * True if the first message mentions the word that the second message quotes. Comparing source positions is not enough,
+ * because all lines that a `$NAME` variable expands to share one position.
  */
 function mentionsSameWord({ summary }: Diagnostic, other: Diagnostic): boolean {
   const quoted = /'[^']+'/.exec(other.summary)?.[0];
@@ -251,7 +263,8 @@ function spansOverlap(one: Span, other: Span): boolean {
 function mergeMessages(one: Diagnostic, other: Diagnostic): Diagnostic {
   if (causes.has(one.code)) return adoptSuggestion(one, other);
   if (fatalCodes.has(one.code)) return mergeCauseIntoError(one, other);
-  // A problem with the existing failover must appear in the report, so the merged message keeps that flag.
+  // `isOfToday` marks a problem of the existing Keepalived setup, which the report must list. The merged message
+  // therefore keeps that flag.
   return { ...adoptDetail(one, other), ...(other.isOfToday && { isOfToday: true }) };
 }
 

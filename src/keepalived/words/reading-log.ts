@@ -36,8 +36,8 @@ export function effectiveValueOf<T>(reading: Reading<T>): T | undefined {
 }
 
 /**
- * Collects the diagnostics and the ignored directives while the configuration of one node is interpreted. It also
- * carries the Keepalived release, which the readers of values use to imitate that release.
+ * Collects the messages and the ignored directives while one node's keepalived.conf is interpreted. It also holds the
+ * Keepalived release, because releases parse some values differently.
  */
 export class ReadingLog {
   readonly release: Release;
@@ -71,7 +71,9 @@ export class ReadingLog {
     this.reportFinding(finding, { at: bound.directive.span, ...details });
   }
 
-  /** Reads a setting for which the last valid line wins. Several keywords may be given if they set the same value. */
+  /**
+   * Reads a Keepalived setting for which the last valid line wins. Several keywords may be given if they are synonyms.
+   */
   readLastSetting<T>(
     block: BlockContent,
     keywords: string | readonly string[],
@@ -83,8 +85,8 @@ export class ReadingLog {
       const keyword = bound.directive.words[0].value;
       const reading = read(bound);
       if ('problem' in reading) {
-        // Sample files often set 0 explicitly. If 0 is also the value that Keepalived falls back to, no warning is
-        // needed.
+        // Sample files often set 0 where Keepalived does not allow it. No warning is needed if Keepalived then falls
+        // back to 0 anyway.
         if (setsZeroLikeFallback(bound, reading.instead ?? setting.value))
           this.markIgnored(
             bound,
@@ -170,7 +172,10 @@ export class ReadingLog {
   }
 }
 
-/** True if the line sets 0 and Keepalived also uses 0. Only 0 can be compared without knowing the unit. */
+/**
+ * True if the line has the argument 0 and Keepalived's fallback value is also 0. Other values cannot be compared,
+ * because the argument and the fallback may have different units.
+ */
 function setsZeroLikeFallback(bound: BoundDirective, used: unknown): boolean {
   const [text = '', ...more] = argumentsOf(bound);
   return used === 0 && more.length === 0 && /^0+(?:\.0*)?$/.test(text);
@@ -181,7 +186,10 @@ function parseInteger(text: string): number | undefined {
   return /^[ \t\n\v\f\r]*[+-]?\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** Returns the lowest and highest number that the keyword table allows. An unknown keyword has no limits. */
+/**
+ * Returns the lowest and highest number that Keepalived accepts for the line's keyword. An unknown keyword has no
+ * limits.
+ */
 export function getAllowedRange({ spec }: BoundDirective): readonly [low: number, high: number] {
   return spec ? limitsOf(spec) : [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 }
@@ -199,8 +207,8 @@ export function readLeadingInteger(text: string, low: number, high: number): Rea
 }
 
 /**
- * Leniently parses the first argument of a line as an integer within the keyword's limits. `instead` replaces a value
- * that cannot be used.
+ * Parses the first argument of a line as an integer within the keyword's limits, and tolerates trailing characters as
+ * in `5x`. `instead` is the fallback for a number outside the limits.
  */
 export function readLenientInteger(bound: BoundDirective, instead?: number): Reading<number> {
   const reading = readLeadingInteger(argumentOf(bound), ...getAllowedRange(bound));
@@ -227,9 +235,10 @@ export function readSecondsAsMs(bound: BoundDirective, release: Release = defaul
 }
 
 /**
- * Parses a decimal number of seconds, such as `2` or `.5`, and returns milliseconds. `kept` is the number of decimal
- * places. Keepalived first removes the point and appends zeros to the text, and then reads the leading digits. As a
- * result, `5m` means five microseconds.
+ * Parses a decimal number of seconds, such as `2` or `.5`, and returns milliseconds.
+ * Keepalived 2.2 and later remove the decimal point, append zeros and then read only the leading digits. The invalid
+ * value `5m` therefore means five microseconds.
+ * @param kept the number of decimal places that Keepalived keeps
  */
 export function parseSecondsAsMs(
   text: string,
@@ -255,8 +264,8 @@ export function parseSecondsAsMs(
 }
 
 /**
- * Converts seconds to microseconds as releases up to 2.1 do. They read the leading number first, so `5m` means five
- * seconds (measured with 2.1.5).
+ * Converts seconds to microseconds as Keepalived up to 2.1 does. Those releases use the leading number, so the invalid
+ * value `5m` means five seconds (measured with 2.1.5).
  */
 function toMicrosecondsInOldReleases(text: string): string {
   const [, number = '', rubbish = ''] = /^\s*(\+?\d*\.?\d*)(.*)$/s.exec(text) ?? [];

@@ -9,14 +9,15 @@ import { isAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
 
 /**
- * Matches the only keywords for which releases up to 1.2.19 join the words between quotes (according to their source).
+ * Matches the keywords for which Keepalived up to 1.2.19 reads a quoted string as one value (according to its source
+ * code).
  */
 const joinsWords =
   /^(?:script|notify\w*|quorum_(?:up|down)|misc_path|path|digest|virtualhost|router_id|notification_email_from|smtp_server|lvs_id|plugin_dir|password|ca|certificate|key)$/;
 
 /**
- * Splits quoted words as releases up to 1.2.19 do, for which a double quote is a separate word (measured with 1.2.13
- * and 1.2.19). The value of `auth_pass "x"` is then `"`. For later releases, the syntax tree is returned unchanged.
+ * Imitates Keepalived up to 1.2.19, which reads each double quote as a separate word (measured with 1.2.13 and 1.2.19).
+ * For example, `auth_pass "x"` sets the password to `"`. For later releases, the syntax tree is returned unchanged.
  */
 export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Reported<ConfigurationAst> {
   if (isAtLeast(release, '1.2.20')) return { value: ast, diagnostics: [] };
@@ -30,7 +31,8 @@ export function applyOldQuoteRules(ast: ConfigurationAst, release: Release): Rep
 
 function splitQuotedWords(directive: Directive, diagnostics: Diagnostic[]): Directive {
   const [first, ...rest] = directive.words;
-  // The line reader itself quotes a } that closes no block, so these quotes are not from the user.
+  // kp2pcm itself puts quotes around a } that closes no block. Those quotes are skipped, because the user did not write
+  // them.
   const quoted = directive.words.find((word) => word.quoted && word.value !== '}');
   if (!quoted || joinsWords.test(first.value)) return directive;
   diagnostics.push(

@@ -10,8 +10,8 @@ interface AddressAgent {
   /** The parameters that this agent needs in addition to those that all VIP agents share. */
   readonly attributes: Readonly<Record<string, string>>;
   /**
-   * Explains why the VIP needs a kp2pcm agent instead of IPaddr2. Absent if the profile alone decides the
-   * agent.
+   * Explains why the VIP needs one of kp2pcm's agents instead of IPaddr2. Absent if the VIP gets the usual agent of the
+   * profile (`--agents`).
    */
   readonly reason?: string;
 }
@@ -32,17 +32,18 @@ export function chooseAddressAgent(
   // isolated node still holds the VIP.
   const detection = isIpv6 && !address.unusual.includes('-nodad') && { nodad: 'true' };
   if (profile === 'standard' && words.length === 0)
-    // Without arp_bg, IPaddr2 sends neighbour advertisements for a second before the next member of the group can start.
+    // Without arp_bg, IPaddr2 would delay the next member of the resource group by a second while it sends neighbour
+    // advertisements.
     return { agent: distributionAgent, attributes: { ...detection, ...(isIpv6 && { arp_bg: 'true' }) } };
   const attributes = { ...parameters, ...detection };
-  // By default, ocf:kp2pcm:vip adds a /128 VIP as deprecated, so that it is not used as a source
-  // address. `preferred_lft forever` must therefore be passed on.
+  // By default, ocf:kp2pcm:vip marks a /128 VIP as deprecated, so that the kernel does not use it as a source address.
+  // If keepalived.conf has `preferred_lft forever`, the agent must therefore get that value explicitly.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const own = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
   if (form === 'migrating') return own;
   const lacking = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   if (profile === 'standard') return { ...own, reason: `${migratingAgent} ${lacking}` };
-  // With `--addresses single` or `list`, the fast profile uses the same agents as kp2pcm 0.2.0.
+  // The remaining case is `--agents fast` with `--addresses single` or `list`. It uses the same agents as kp2pcm 0.2.0.
   if (words.length === 0 && !isIpv6 && !byInterface) return { agent: distributionAgent, attributes: {} };
   const otherwise = isIpv6
     ? 'manages it, like all IPv6 VIPs.'
@@ -68,7 +69,7 @@ function listOptionsIpAddr2Lacks(address: VirtualAddress) {
       ...flags,
     ],
     parameters: {
-      // The peer is normalised, because the agent compares it with the output of `ip`.
+      // The peer address is normalised, because the agent compares it with the output of `ip`.
       ...(peer && { peer: formatIpAddress(peer.family, peer.value) }),
       ...(scope !== undefined && { scope }),
       ...Object.fromEntries(flags.map((flag) => [flag, 'true'])),

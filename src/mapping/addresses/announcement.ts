@@ -37,8 +37,8 @@ export const announcement: Rule = {
 };
 
 /**
- * Returns the gratuitous ARP parameters for a VIP, leaving out values that equal the agent's defaults. If the
- * nodes differ, the largest number is used, because an extra announcement does no harm.
+ * Returns the gratuitous ARP parameters for a VIP, leaving out values that equal the agent's defaults. If the nodes
+ * configure different packet counts, the largest is used, because an extra packet does no harm.
  */
 export function buildAnnouncementAttributes(
   group: MovingGroup,
@@ -57,8 +57,8 @@ export function buildAnnouncementAttributes(
 }
 
 /**
- * Assigns the outcome of garp_master_delay if all instances that use this line repeat their announcements
- * anyway.
+ * Assigns an outcome to a garp_master_delay line, but only if all instances that use the line also repeat their
+ * gratuitous ARP periodically (garp_master_refresh).
  */
 function assignGarpDelayOutcome(
   { delaySeconds: { from } }: Announcement,
@@ -66,7 +66,7 @@ function assignGarpDelayOutcome(
   wayOut: string,
 ): RuleOutcome[] {
   const isRepeated = users.every(({ announcement: { refreshSeconds } }) => refreshSeconds.value > 0);
-  // The delay can also come from vrrp_min_garp, which sets several values and has its own outcome.
+  // The gratuitous ARP delay can also come from a vrrp_min_garp line, which gets its outcome elsewhere.
   if (!from?.keywords.at(-1)?.endsWith('garp_master_delay') || users.length === 0 || !isRepeated) return [];
   return assignOutcome(
     [from],

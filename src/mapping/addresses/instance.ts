@@ -26,8 +26,8 @@ import type { Rule, RuleContext } from '../rule.ts';
 const name = 'instance';
 
 /**
- * The group moves after three failed monitor operations. Failures expire after a minute, because Keepalived
- * does not remember failures either.
+ * A resource group moves to another node after three failed monitor operations. Failures expire after a minute, because
+ * Keepalived does not remember failures either.
  */
 const recovery = { 'migration-threshold': '3', 'failure-timeout': '60s' };
 
@@ -74,8 +74,8 @@ function buildGroup(group: MovingGroup): Contribution {
 }
 
 /**
- * Warns that migrate.sh cannot keep a group without VIPs on its current node, because it finds the active
- * node by the VIPs.
+ * Warns that a resource group without VIPs may change nodes during the migration. migrate.sh identifies the current
+ * MASTER by its VIPs.
  */
 function reportUnknownActiveNode(
   { id, source }: MovingGroup,
@@ -143,8 +143,8 @@ function assignEmptiedGroupOutcomes({ source, heldElsewhere }: MovingGroup): Rul
 }
 
 /**
- * Assigns outcomes to an instance whose group the administrator creates manually. The suggested commands
- * create only the VIPs, the group and its scores.
+ * Assigns outcomes to the lines of a vrrp_instance whose resource group the administrator must create manually. The
+ * suggested pcs commands create only the VIPs, the resource group and its location scores.
  */
 function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleOutcome[] {
   const carried = childrenNamed(directive, ...carriedKeywords);
@@ -166,7 +166,10 @@ function assignManualGroupOutcomes({ directive, priority }: VrrpInstance): RuleO
   ];
 }
 
-/** Lists the ways in which Keepalived reports the state of every instance, apart from FIFOs and mail. */
+/**
+ * Lists the notification channels (SNMP traps and D-Bus signals) that are enabled for the state changes of all
+ * instances.
+ */
 function listStateReportChannels({ configurations }: FailoverCluster): string[] {
   const listeners = { enable_traps: 'SNMP traps', enable_dbus: 'D-Bus signals' };
   return Object.entries(listeners).flatMap(([keyword, messages]) =>

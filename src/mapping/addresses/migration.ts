@@ -3,9 +3,9 @@ import type { Order, Primitive, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
- * Sets allow-migrate on the group members that can start on the new node before they stop on the old node.
- * Members that follow a member without this ability are stopped together with it, so they cannot migrate.
- * Neither can VIPs that follow a promoted resource.
+ * Sets allow-migrate on the resource group members that can start on the new node before they stop on the old node.
+ * If one member cannot migrate, all later members cannot either, because Pacemaker stops them with it. VIPs that follow
+ * a promoted resource do not migrate.
  */
 export function enableLiveMigration(
   resources: readonly Resource[],
@@ -22,8 +22,8 @@ export function enableLiveMigration(
       .filter((one) => one?.kind === 'primitive');
     const behind = members.find((member) => !canMigrate(member));
     const migrating = behind ? members.slice(0, members.indexOf(behind)) : members;
-    // VIPs are announced only after the last route is in place, because clients that arrive earlier would get
-    // no answer.
+    // The gratuitous ARP for the VIPs waits until the group's last route or policy rule has been added. Clients that
+    // arrived earlier would get no answer.
     const last = migrating.findLast(({ agent }) => /:(?:ip-route|rule)$/.test(agent));
     for (const member of migrating) {
       const waits = last && member.agent === migratingAgent;
@@ -44,10 +44,11 @@ function canMigrate({ agent, attributes }: Primitive): boolean {
 }
 
 /**
- * Creates an order that delays the migration of a group's first member until the non-migrating members have
- * stopped. Pacemaker itself delays only the member directly before them. The other VIPs would be active on
- * both nodes during the stop, and forever if it fails. The order is optional, because a mandatory one would
- * stop the VIPs whenever a service restarts.
+ * Creates an order constraint that makes a resource group's live migration wait until its non-migrating members have
+ * stopped.
+ * Pacemaker itself delays only the last migrating member. The earlier VIPs would be active on both nodes during the
+ * stop, and forever if the stop fails.
+ * The constraint is optional, because a mandatory one would stop the VIPs whenever a service restarts.
  */
 function orderMigrationAfterStop(first: Primitive, behind: Primitive): Order {
   return {

@@ -37,7 +37,7 @@ function describeHarmlessOptions({ address, unusual, preferredLft }: VirtualAddr
   const flags = unusual.filter((option) => ['home', '-nodad', 'mngtmpaddr'].includes(option));
   return [
     ...flags.map((flag) => `${flag} has no effect on an IPv4 address.`),
-    // Keepalived 2.2.7 adds an IPv4 VIP with `preferred_lft forever`, whatever the entry sets (observed).
+    // Keepalived 2.2.7 ignores the preferred_lft option of an IPv4 VIP and always uses `forever` (observed).
     ...(preferredLft === undefined
       ? []
       : [`preferred_lft ${preferredLft} has no effect: Keepalived sets it for IPv6 only.`]),
@@ -79,7 +79,8 @@ function listAddressLosses({
       wayOut:
         'To keep a virtual MAC address, move the VIP to a separate instance with use_vmac and the interface of the entry, and translate with `--vmac macvlan`. Otherwise, before the cutover, remove static ARP entries and port security for the old MAC address from hosts and switches.',
     });
-  // A VIP on an interface that Keepalived created moves to the base interface.
+  // If Keepalived put the VIP on a macvlan or ipvlan interface that the cluster does not keep, the VIP moves to the
+  // underlying interface.
   const bases = [...new Set(Object.values(interfaces))].join(' or ');
   if (leaves === 'vmac')
     losses.push({
@@ -100,12 +101,10 @@ const refusals: Readonly<Record<string, string>> = {
 };
 
 /**
- * Translates the label of a VIP. Returns the suffix after `interface:` for the parameter iflabel, or the loss
- * for each entry if the label cannot be kept.
- *
- * The label is kept only if every entry has exactly the label that the agent would create. With iflabel,
- * IPaddr2 4.16 neither recognises nor adds a VIP that is already up with another label or none. Without
- * iflabel it accepts any label.
+ * Translates the label of a VIP, such as `eth0:web`, to IPaddr2's parameter iflabel (`web`). If the label cannot be
+ * kept, returns the reason for each line that configures the VIP.
+ * All those lines must have exactly the label that IPaddr2 would create. With iflabel, IPaddr2 4.16 neither recognises
+ * nor adds a VIP that is already up with another label or none. Without iflabel, IPaddr2 accepts any label.
  */
 function translateLabel({ id, address, interfaces }: MovingAddress) {
   const names = Object.values(interfaces);
@@ -117,7 +116,7 @@ function translateLabel({ id, address, interfaces }: MovingAddress) {
   if (suffix !== undefined && others.length === 0 && findLabelProblem(suffix, names) === undefined)
     return { suffix, lost: [] as AddressLoss[] };
   const lost = held.map(({ label, nic, suffix: own }, place): AddressLoss | undefined => {
-    // The interface name is the kernel's default label, so nothing is lost without it.
+    // A label that equals the interface name is the kernel's default, so leaving it out loses nothing.
     if (label === undefined || label === nic) return undefined;
     const why =
       findLabelProblem(own ?? label, names) ??
@@ -157,8 +156,8 @@ function findLabelProblem(suffix: string, names: readonly string[]): string | un
 const maxAddressesPerResource = 1000;
 
 /**
- * Lets the VIPs of a group that have no options share one resource, because separate resources would start
- * one after the other.
+ * Combines the VIPs of a resource group into one resource if they have no special options. Separate resources would
+ * start one after the other.
  */
 export function mergeAddressResources(group: MovingGroup, ids: ElementIds): MovingGroup {
   if (group.form === 'single') return group;
@@ -166,8 +165,8 @@ export function mergeAddressResources(group: MovingGroup, ids: ElementIds): Movi
   const plain = group.addresses.filter(
     (moving) => isPlainAddress(moving) || (isMigrating && hasOnlySupportedLabel(moving)),
   );
-  // VIPs can share a resource if each interface has the same name on all nodes. If the names differ, the VIPs
-  // must be on the same interface, which becomes a per-node parameter.
+  // VIPs can share a resource if each VIP's interface has the same name on all nodes. VIPs whose interface name differs
+  // between nodes share a resource only with VIPs on that same interface, because nic is then set per node.
   const lists = groupedBy(plain, (moving) =>
     JSON.stringify([
       buildAnnouncementAttributes(group, moving),
@@ -200,7 +199,7 @@ function findCommonInterface({ interfaces }: MovingAddress): string | undefined 
   return others.length === 0 ? nic : undefined;
 }
 
-/** True if the VIP's only option is a label that a shared resource can set. */
+/** True if the VIP has no option except a label, and a resource with several VIPs can set that label. */
 function hasOnlySupportedLabel(moving: MovingAddress): boolean {
   return (
     translateLabel(moving).suffix !== undefined &&
@@ -228,7 +227,7 @@ function hasOptions({ address: { first, entries }, leaves, byInterface }: Moving
   );
 }
 
-/** Creates the resource for a single VIP, or for a list of VIPs that starts with this one. */
+/** Creates the resource for a single VIP, or for a list of VIPs of which `moving` is the first. */
 function createAddressResource(
   group: MovingGroup,
   moving: MovingAddress,
@@ -240,8 +239,8 @@ function createAddressResource(
     id: moving.id,
     agent,
     attributes: { ...attributes, ...announced },
-    // In the fast profile, a watcher process detects a lost VIP immediately. The monitor can therefore run
-    // less often, unless it has to repeat announcements.
+    // With ocf:kp2pcm:vip in the fast profile, a background process detects a lost VIP immediately. The monitor
+    // operation can therefore run less often, unless it has to repeat gratuitous ARP.
     operations: group.form === 'migrating' && announced['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
     ...(findCommonInterface(moving) === undefined && { attributesOnNodes: nics }),
@@ -250,7 +249,7 @@ function createAddressResource(
   return addDefaultParameters(resource);
 }
 
-/** Creates the resource that several VIPs share, and the outcomes of their lines. */
+/** Creates one resource for several VIPs, and assigns outcomes to the keepalived.conf lines of those VIPs. */
 function translateAddressList(
   group: MovingGroup,
   list: readonly [MovingAddress, ...MovingAddress[]],
@@ -347,8 +346,8 @@ function translateAddress(group: MovingGroup, moving: MovingAddress): Contributi
 }
 
 /**
- * Compares a VIP entry with the first entry for the same VIP, which is the one that is translated. Returns
- * the loss if they differ.
+ * Compares two lines that configure the same VIP. Only the first line is translated, so any differing option of the
+ * other line is returned as a loss.
  */
 function compareWithFirstEntry(
   first: VirtualAddress,
@@ -373,9 +372,9 @@ function compareWithFirstEntry(
 }
 
 /**
- * Returns the basic parameters of a VIP resource. The prefix length is always set. Without it, IPaddr2 would
- * take the netmask of a matching route where Keepalived uses /32 or /128, and could not take over the active
- * VIP. `nic` is undefined if the interface name differs between nodes.
+ * Returns the basic parameters of a VIP resource. `nic` is undefined if the interface name differs between nodes.
+ * cidr_netmask is always set. Keepalived defaults to /32 or /128, but IPaddr2 would use the netmask of a matching route
+ * and could then not take over the active VIP.
  */
 function buildAddressAttributes(
   address: VirtualAddress,
@@ -407,9 +406,9 @@ const inOneInstance =
   'No action is needed if the VIP may move with that group. Otherwise list the VIP only in the instance with which it should move, and translate again.';
 
 /**
- * Reports the VIPs of a group that an earlier instance also has. A duplicate on the same interface needs no
- * resource. For a duplicate on another interface, the administrator must create the resource after the
- * migration, because the scripts cannot tell the two apart.
+ * Reports the VIPs of a resource group that an earlier instance also has. A duplicate on the same interface needs no
+ * resource. A duplicate on another interface must be created manually after the migration, because the migration
+ * scripts cannot tell the two VIPs apart.
  */
 function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
   return group.heldElsewhere.map(({ address, group: holder, instance, otherInterface }): Contribution => {
@@ -440,8 +439,8 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       };
     }
     const id = `vip-${text.replaceAll(':', '-')}-${otherInterface}`;
-    // A group without other VIPs is not in the plan, so the administrator must also create its location
-    // scores.
+    // If this is the only VIP of the resource group, kp2pcm does not create the group. The administrator must then also
+    // set the group's location scores.
     const scores = computeNodeScores(group).map(({ node, score }) => `${node}=${score}`);
     const location = `, and \`pcs constraint location ${group.id} prefers ${scores.join(' ')}\``;
     const placed = group.addresses.length > 0 ? '' : location;

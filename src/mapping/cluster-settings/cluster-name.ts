@@ -2,8 +2,8 @@ import { buildDefaultClusterName, isClusterName } from '../../plan/cluster-name.
 import type { TranslateOptions } from '../../translation.ts';
 
 /**
- * Chooses the cluster name and returns the reason for it. The name from an earlier plan is kept unless the
- * user sets one, because that cluster may already exist.
+ * Chooses the cluster name and returns it with the reason for the choice. Unless the user sets a name, the name from
+ * the previous translation is kept, because a cluster with that name may already exist.
  */
 export function chooseClusterName(
   nodes: readonly { readonly name: string }[],
@@ -14,7 +14,7 @@ export function chooseClusterName(
   if (configured) return { name: configured.value, why: `as set in ${companion.file}` };
   const name = buildDefaultClusterName(nodes);
   const earlier = earlierPlan?.cluster.name;
-  // The earlier name is validated, because somebody may have edited plan.json.
+  // The cluster name from the previous translation is validated, because somebody may have edited plan.json.
   if (earlier !== undefined && earlier !== name && isClusterName(earlier))
     return { name: earlier, why: 'kept from the earlier plan; --cluster-name changes it' };
   return { name, why: 'named after its nodes; --cluster-name changes it' };

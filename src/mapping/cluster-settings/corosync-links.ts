@@ -85,8 +85,8 @@ function findUnlinkedInterfaces(members: readonly [Member, ...Member[]], links: 
   const byInterface = [...groupedBy(instances, (instance) => instance.interface.value ?? '')];
   if (byInterface.length < 2) return undefined;
   const unlinked = byInterface.filter(([, own]) => !links.some((link) => isOnNetwork(link, own)));
-  // For some links, the configuration does not show which interface they use. Each of them is assumed to
-  // cover a different one of the remaining interfaces.
+  // For some Corosync links, the configuration does not show which interface they use. Each such link is assumed to
+  // serve one of the VRRP interfaces that still have no link.
   const unplaced = links.length === 0 ? 1 : links.filter((link) => !isOnNetwork(link, instances)).length;
   if (unlinked.length <= unplaced) return undefined;
   return {
@@ -98,8 +98,8 @@ function findUnlinkedInterfaces(members: readonly [Member, ...Member[]], links: 
 }
 
 /**
- * True if a Corosync link is on the network of these instances. That is the case if it uses one of their
- * advert addresses, or an address in the subnet of a VIP on their interface.
+ * True if a Corosync link is on the same network as these VRRP instances. The link must use a source or peer address of
+ * their adverts, or an address in the subnet of a VIP on their interface.
  */
 function isOnNetwork(link: Link, instances: readonly VrrpInstance[]): boolean {
   const keys = new Set(link.map(addressKey));

@@ -15,7 +15,7 @@ const ipAddr2 = { startMs: 200, stopMs: 150 };
 const ownAgent = { startMs: 100, stopMs: 100 };
 const duplicateDetectionMs = 2000;
 
-/** Estimates the longest downtime of any VIP, assuming that the cluster uses this profile. */
+/** Estimates the longest downtime of any VIP if the cluster uses the given agent profile (standard or fast). */
 export function estimateDowntime(context: RuleContext, profile: AgentProfile, tokenMs: number): Downtime {
   const groups = context.groups.map((group) => convertToProfile(group, profile));
   const services = context.options.companion?.services ?? [];
@@ -30,7 +30,8 @@ export function estimateDowntime(context: RuleContext, profile: AgentProfile, to
 export function estimateNodeFailureMs(tokenMs: number, groups: readonly MovingGroup[]): number {
   const starts = groups.map((group) => sum(estimateResourceTimes(group).map(({ startMs }) => startMs)));
   const pauseMs = groups.some(({ profile }) => profile === 'standard') ? schedulerPauseMs : 0;
-  // One start of a kp2pcm resource is subtracted, because the measured constant restMs already includes it.
+  // The measured constant restMs already includes the start of one VIP resource with a kp2pcm agent, so that time is
+  // subtracted.
   return Math.round(
     tokenMs * tokenFactor + restMs + pauseMs + Math.max(ownAgent.startMs, ...starts) - ownAgent.startMs,
   );
@@ -49,7 +50,7 @@ export function estimatePlannedMoveMs(group: MovingGroup, waitsForService = fals
   return migrates ? 0 : sum(estimateResourceTimes(group).map(({ startMs, stopMs }) => startMs + stopMs));
 }
 
-/** Returns the group as it would be in a new plan with the given profile. */
+/** Returns the resource group as kp2pcm would translate it with the given agent profile (standard or fast). */
 function convertToProfile(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
   if (profile === 'fast')

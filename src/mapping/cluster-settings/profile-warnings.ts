@@ -14,8 +14,8 @@ const toleratedMs = 1000;
 const ipv6StartMs = 3600;
 
 /**
- * The processor time per minute that one ethmonitor clone uses. kp2pcm warns if a node monitors at least
- * `manyLinks` links.
+ * The CPU time per minute that ethmonitor uses for one network interface. kp2pcm warns if a node monitors at least
+ * `manyLinks` interfaces.
  */
 const linkCostMs = 1300;
 const manyLinks = 4;
@@ -54,7 +54,8 @@ function warnOfIpv6({ groups, options }: RuleContext): Diagnostic[] {
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
-  // Every distribution that ships pcs 0.12 also has an IPaddr2 that supports nodad, so no warning is needed.
+  // Every distribution that ships pcs 0.12 also has an IPaddr2 that supports nodad, so the warning about slow IPv6 VIPs
+  // is not needed there.
   if (!first || options.pcs === '0.12') return [];
   return [
     report(profileFindings.slowIpv6, {

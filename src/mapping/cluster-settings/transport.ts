@@ -89,14 +89,14 @@ function isSourceUsedByCorosync({ nodes }: FailoverCluster, node: string, instan
   return nodes.some(({ name, addresses }) => name === node && addresses.includes(text));
 }
 
-/** Warns once for each instance whose source addresses are not used for any Corosync link. */
+/** Warns once for each vrrp_instance whose advert source addresses are not used for any Corosync link. */
 function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
-  // A node whose file is a copy of another node's file has the wrong source address, which another message
-  // reports.
+  // If a node's keepalived.conf is a copy of another node's, its advert source address is wrong. A separate message
+  // reports that, so such nodes are skipped here.
   const copied = copiedNodes(cluster.configurations);
   const instances = cluster.groups.flatMap((group) => group.instances);
   const moving = indexVips(instances);
-  // Instances with wrong source addresses already have their own message.
+  // Instances with unusable advert source addresses are skipped, because a separate message reports them.
   const wrong = findUnusableSources(instances, cluster.configurations);
   const links = Math.min(...cluster.nodes.map(({ addresses }) => addresses.length));
   return instances
@@ -117,7 +117,8 @@ function reportUnusedSourceAddresses(cluster: FailoverCluster): Diagnostic[] {
           : [];
       });
       const [first] = sources;
-      // If only one file was given, another message already reports that the other nodes are unknown.
+      // An instance that is known from only one keepalived.conf is skipped, because a separate message reports that the
+      // other nodes are unknown.
       if (!first || members.length === 1 || sources.some(({ node, isLink }) => isLink || copied.has(node)))
         return [];
       const virtual = sources.find(({ value }) => moving.has(addressKey(value)));
@@ -187,7 +188,10 @@ export function checkNodeAddresses({ nodes }: Companion, cluster: FailoverCluste
   );
 }
 
-/** Returns what is wrong with a text that is neither a valid IP address nor a usable host name. */
+/**
+ * Checks a node address that is not a valid IP address. Returns why it is not a usable host name either, or undefined
+ * if it is one.
+ */
 function findHostNameProblem(text: string): string | undefined {
   if (text.includes(':')) return 'is not an IPv6 address';
   if (/^localhost(?:\.|$)|^ip6-(?:localhost|loopback)$/i.test(text))

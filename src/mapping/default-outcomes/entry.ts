@@ -1,6 +1,9 @@
 import type { FateKind, LossKind } from '../../plan/plan.ts';
 
-/** The names that the commands in a workaround use. The report fills in names of the plan, so that the commands can be run. */
+/**
+ * The resource names and addresses for the example commands in workarounds. The report uses real names from the
+ * migration plan, so that the commands can be run as shown.
+ */
 export interface ExampleNames {
   /** The id of a resource that holds a VIP. */
   readonly vipResource: string;
@@ -11,7 +14,10 @@ export interface ExampleNames {
   readonly group: string;
 }
 
-/** The blocks of keepalived.conf whose keywords have entries of their own. `topLevel` stands for keywords outside any block. */
+/**
+ * The blocks of keepalived.conf whose keywords each have a default outcome. `topLevel` stands for keywords outside any
+ * block.
+ */
 type Block =
   | 'topLevel'
   | 'global_defs'
@@ -23,15 +29,24 @@ type Block =
 
 interface CommonFields {
   readonly keywords: Readonly<Partial<Record<Block, readonly string[]>>>;
-  /** Explains what the line did in Keepalived and what happens after the migration. Commands are in backquotes. */
+  /**
+   * Explains what a line with this keyword did in Keepalived and what happens after the migration. Commands are in
+   * backquotes.
+   */
   readonly reason: string;
-  /** The other kinds of outcome that rules can give to these keywords. */
+  /** The outcomes, besides the default, that translation rules can give to lines with these keywords. */
   readonly otherKinds?: readonly FateKind[];
-  /** Replaces `otherKinds` for single keywords, including keywords inside a block of this entry. */
+  /**
+   * Overrides `otherKinds` for single keywords. Each key is the path of a keyword, which may also be nested in one of
+   * the listed blocks.
+   */
   readonly otherKindsByPath?: Readonly<Record<string, readonly FateKind[]>>;
 }
 
-/** The outcome that some keywords get if no rule handles their line. It has a workaround exactly if something is lost. */
+/**
+ * The default outcome of some keywords, which applies if no translation rule handles their line. Only outcomes that
+ * lose a Keepalived feature have a workaround, and they must have one.
+ */
 export type OutcomeEntry = CommonFields &
   (
     | { readonly kind: LossKind; readonly workaround: string | ((names: ExampleNames) => string) }

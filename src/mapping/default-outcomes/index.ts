@@ -24,7 +24,10 @@ const unknownKeyword: OutcomeEntry = {
   reason: 'Keepalived does not know this word and ignores it, so nothing is lost.',
 };
 
-/** The names that workarounds use where there is no plan, as in `explain` and the keyword reference. */
+/**
+ * Placeholder names for the example commands in workarounds. They are used where no configuration was translated, as in
+ * `kp2pcm explain` and the keyword reference.
+ */
 export const genericNames: ExampleNames = {
   vipResource: 'vip-192.0.2.10',
   vip: '192.0.2.10',
@@ -32,7 +35,7 @@ export const genericNames: ExampleNames = {
   group: 'VI_1',
 };
 
-/** The entry for each keyword path, such as `vrrp_instance/priority`. */
+/** The default outcome for each keyword path, such as `vrrp_instance/priority`. */
 const entriesByPath = new Map<string, OutcomeEntry>();
 for (const entry of entries) {
   for (const [block, keywords] of Object.entries(entry.keywords))
@@ -42,13 +45,12 @@ for (const entry of entries) {
     entriesByPath.set(path, { ...entry, otherKinds });
 }
 
-/** The paths of all keywords that have an entry of their own. */
+/** The paths of all keywords that define a default outcome instead of inheriting it from their block. */
 export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
 
 /**
- * Returns the outcome of a line that no rule handles. A line without an entry of its own, such as an address in a list, gets
- * the outcome of the block around it.
- *
+ * Returns the outcome of a keepalived.conf line that no translation rule handles. A line without its own default
+ * outcome, such as an address in a list, inherits that of the surrounding block.
  * @param path the keywords from the top level down to the line, such as `['vrrp_instance', 'garp_master_delay']`
  */
 export function defaultOutcomeOf(path: readonly string[], names = genericNames): FateInWords {
@@ -56,14 +58,15 @@ export function defaultOutcomeOf(path: readonly string[], names = genericNames):
   return buildOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
 }
 
-/** Returns the workaround of a keyword's default outcome, for rules that recommend the same. */
+/** Returns the workaround text of a keyword's default outcome, so that translation rules can reuse it. */
 export function defaultWorkaroundOf(path: readonly string[], names = genericNames): string {
   return defaultOutcomeOf(path, names).wayOut ?? '';
 }
 
 /**
- * Lists the outcomes that a line with this keyword can have, for `explain` and the manual. The list leaves out two general
- * cases: Keepalived may ignore any line, and a line that cannot be written to the health checker's file is `manual`.
+ * Lists the outcomes that a line with this keyword can have, for `kp2pcm explain` and the manual.
+ * Two outcomes that are possible for any keyword are left out: `ignored` if Keepalived ignores the line, and `manual`
+ * if the line cannot be written to keepalived-checker.conf.
  */
 export function listPossibleOutcomes(path: readonly string[]): readonly FateKind[] {
   const entry = findEntry(path);
@@ -83,7 +86,7 @@ function findEntry(path: readonly string[]): OutcomeEntry {
   return unknownKeyword;
 }
 
-/** Picks a VIP, an interface and a group of the plan for the commands in workarounds. */
+/** Picks a VIP, an interface and a resource group from the migration plan, for the example commands in workarounds. */
 export function pickExampleNames({
   instances,
   resources,

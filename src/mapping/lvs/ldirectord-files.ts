@@ -17,7 +17,7 @@ export interface Loss {
   readonly directive: BoundDirective;
   /** What ldirectord does instead, as a sentence without a full stop. */
   readonly what: string;
-  /** True if the loss applies to the whole block and all lines in it. */
+  /** True if ldirectord lacks the whole block that this line opens, including all lines in the block. */
   readonly whole?: true;
 }
 
@@ -29,14 +29,14 @@ class Losses {
     if (!this.found.has(directive)) this.found.set(directive, { directive, what });
   }
 
-  /** Records that a whole block is lost, including all its lines. */
+  /** Records that ldirectord does not support a whole block, including all its lines. */
   drop(directive: BoundDirective, what: string): void {
     this.found.set(directive, { directive, what, whole: true });
   }
 
   /**
-   * Records a loss for each line of the block whose keyword has a reason in `lost`. Keywords without a reason are
-   * skipped.
+   * Records lines of the block as unsupported by ldirectord. `lost` maps keywords to the reason, and keywords without a
+   * reason are skipped.
    */
   addForKeywords(block: BoundDirective, lost: Readonly<Record<string, string | false | undefined>>): void {
     for (const [keyword, what] of Object.entries(lost))
@@ -82,8 +82,8 @@ function protocolOf({ protocol = 'TCP' }: VirtualServer, service: string): strin
 type Served = ReturnType<typeof removeDuplicateServices>[number];
 
 /**
- * Pairs each virtual server with its services, leaving out those that an earlier virtual server already has. ldirectord
- * rejects the whole file if a service appears twice.
+ * Pairs each virtual_server with its IPVS services, leaving out services that an earlier virtual_server already has.
+ * ldirectord rejects its whole configuration if a service appears twice.
  */
 function removeDuplicateServices(servers: readonly VirtualServer[], losses: Losses) {
   const taken = new Set<string>();
@@ -107,8 +107,8 @@ export const checkScriptPath = '/usr/local/lib/kp2pcm/ldirectord-check';
 export const quorumScriptPath = '/usr/local/lib/kp2pcm/ldirectord-quorum';
 
 /**
- * One branch of a generated `case` statement: the arguments from ldirectord that select it, and the command to run with
- * its user.
+ * One branch of the `case` statement in a generated ldirectord helper script. It has the arguments from ldirectord that
+ * select the branch, and the command to run with its user.
  */
 type Case = readonly [words: string, command: Pick<NotifyScript, 'argv' | 'user'> | undefined];
 
@@ -169,7 +169,10 @@ function buildCaseScript(
   return ['#!/bin/bash', head, `case ${subject} in`, ...lines, 'esac', otherwise, ''].join('\n');
 }
 
-/** Formats a shell command that runs as its configured user. Without a user it runs as root, like ldirectord itself. */
+/**
+ * Formats a shell command so that it runs as its configured user. A command without a user runs as root, like
+ * ldirectord.
+ */
 function formatCommandAsUser({ argv, user }: NonNullable<Case[1]>): string {
   const words = argv.map(quoteText).join(' ');
   if (!user || user.user === 'root') return words;
@@ -193,17 +196,17 @@ const expressible = {
 
 type Kind = keyof typeof expressible;
 
-/** A real server and the one health check of it that ldirectord will run. */
+/** A real server, together with the one health check that ldirectord will run for that server. */
 interface Pair<Check = Checker> {
   readonly real: RealServer;
   readonly check: Check;
 }
 
 /**
- * Chooses the health check for a virtual server. ldirectord has one kind of check for all real servers, so this
- * function takes a kind that all of them have, and records the other checks as lost. It returns the section's
- * `settings`, the `kept` checks, and, if the real servers differ, the request and expected answer of each in
- * `requests`.
+ * Chooses the health check for a virtual server. ldirectord uses one kind of check for all real servers, so a kind that
+ * they all have is chosen, and the other checks are recorded as unsupported.
+ * The result has the `settings` for ldirectord.cf and the `kept` checks. If the real servers have different HTTP
+ * checks, `requests` has the request and expected answer for each server.
  */
 function chooseHealthCheck(server: VirtualServer, losses: Losses) {
   const { realServers, protocol } = server;
@@ -243,7 +246,7 @@ function chooseHealthCheck(server: VirtualServer, losses: Losses) {
 }
 
 /**
- * Returns the value of the first item, because ldirectord has one value for all real servers. Calls `lose` for each
+ * Picks the first item's value for a setting that ldirectord shares between all real servers. Calls `lose` for each
  * item that has a different value.
  */
 function chooseSharedValue<Item, Value>(
@@ -285,7 +288,8 @@ function chooseFallbackCheck(server: VirtualServer, losses: Losses) {
   if (realServers.every(({ checkers }) => checkers.length === 0))
     return { settings: { checktype: 'on' }, requests: undefined, kept: [] };
   const [checktype, instead] = protocol === 'UDP' ? ['ping', 'a ping'] : ['connect', 'a connection'];
-  // A check is kept if it does exactly what the basic check does.
+  // A Keepalived check is not reported as lost if it does the same as ldirectord's fallback check (ping or TCP
+  // connect).
   const kept = realServers.flatMap(({ checkers, port }) =>
     checkers.filter((checker) =>
       checktype === 'ping'
@@ -462,8 +466,8 @@ function formatRealServerLine(real: RealServer, request: string | undefined): st
 }
 
 /**
- * Returns ldirectord's interval and timeouts, rounded up to whole seconds, and a failure count that equals Keepalived's
- * number of attempts.
+ * Returns ldirectord's check interval and timeouts, rounded up to whole seconds. Also sets failurecount to the number
+ * of attempts that Keepalived makes.
  */
 function computeCheckTimers(server: VirtualServer, kept: readonly Checker[]): Settings {
   const repeated = kept.filter((checker) => 'delayLoopMs' in checker);
@@ -486,8 +490,8 @@ function computeCheckTimers(server: VirtualServer, kept: readonly Checker[]): Se
 }
 
 /**
- * Maps each keyword of virtual servers, real servers and checks that ldirectord does not support to what ldirectord
- * does instead.
+ * The keywords of virtual servers, real servers and checks that ldirectord does not support. Each value describes what
+ * ldirectord does instead.
  */
 const lostKeywords = {
   alpha: 'in ldirectord a new server is always down until its first check succeeds',
@@ -505,7 +509,8 @@ const lostKeywords = {
   bind_if: 'ldirectord checks through the interface that the kernel chooses',
   fwmark: 'ldirectord does not mark its checks',
   fast_recovery: 'in ldirectord a server is always up again after one successful check',
-  // ldirectord of resource-agents 4.12 builds the URL from the IP address of the server, as its source code shows.
+  // ldirectord builds the URL of an HTTPS check from the IP address of the real server (according to its source code in
+  // resource-agents 4.12).
   enable_sni: 'ldirectord sends no host name in the TLS handshake: it uses the address of the server',
   misc_dynamic: 'ldirectord treats every exit code above 0 as a failure',
   helo_name: 'ldirectord only waits for the greeting of the mail server',
@@ -542,8 +547,8 @@ function recordUnsupportedLines(server: VirtualServer, kept: readonly Checker[],
 }
 
 /**
- * Generates ldirectord.cf and its helper scripts for the virtual servers of one node. The result also lists the
- * `losses`, which ldirectord does differently, and the `refused` virtual servers, which it cannot serve at all.
+ * Generates ldirectord.cf and its helper scripts for the virtual servers of one node. In the result, `losses` lists the
+ * lines for which ldirectord behaves differently, and `refused` lists the virtual servers that it cannot serve.
  * @param directives all directives of the node, from which the mail settings are read
  */
 export function buildLdirectordFiles(
@@ -571,9 +576,10 @@ export function buildLdirectordFiles(
 }
 
 /**
- * The global settings of ldirectord.cf. `fork` gives each service its own process, so that no service waits for the
- * checks of another. `cleanstop=no` keeps the IPVS services of a node in standby, which open connections need when the
- * node returns. `readdquiescent` keeps a start from briefly adding a failed server.
+ * The global settings of ldirectord.cf.
+ * - `fork=yes` gives each service its own process, so that no service waits for the checks of another.
+ * - `cleanstop=no` keeps the IPVS table while a node is in standby. Open connections need it when the node returns.
+ * - `readdquiescent=yes` prevents ldirectord from briefly using a failed real server when it starts.
  */
 const head = `# The services that Keepalived balanced, written by kp2pcm.
 fork=yes

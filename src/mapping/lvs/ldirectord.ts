@@ -31,7 +31,7 @@ export const ldirectord: Rule = {
       id: ids.reserveId('ldirectord'),
       agent: 'ocf:heartbeat:ldirectord',
       attributes: { configfile: ldirectordFilePath },
-      // These intervals and timeouts are the ones that the agent advertises in its metadata.
+      // These intervals and timeouts come from the metadata of ocf:heartbeat:ldirectord.
       operations: [
         { name: 'start', options: { timeout: '15s' } },
         { name: 'stop', options: { timeout: '15s' } },
@@ -50,8 +50,8 @@ export const ldirectord: Rule = {
     const constraints = banFromOtherNodes(clone.id, nodes, cluster, (node) =>
       createOrigin(name, 'exact', `the configuration of ${node} has no virtual_server`, []),
     );
-    // A node that rejoins takes the VIPs only after ldirectord has started there. If that start fails, the node still
-    // takes them.
+    // A node that rejoins the cluster takes over the VIPs only after ldirectord has started there. If ldirectord fails
+    // to start, the node still takes over the VIPs.
     const orders = groups.flatMap((group) => {
       const origin = createOrigin(name, 'equivalent', '', []);
       return colocateWithClone({ id: '', resource: group.id, with: clone.id, score: 0, origin }, group)
@@ -129,7 +129,8 @@ const backToKeepalived =
   'If that matters for the service, translate without `--lvs ldirectord`. Keepalived then keeps running the health checks.';
 
 function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonly Loss[]): RuleOutcome[] {
-  // A line inside a dropped block gets the reason of the block, unless the line has a reason of its own.
+  // If ldirectord does not support a whole block, each line in the block gets the block's explanation, unless the line
+  // has its own.
   const lost = new Map([
     ...losses.flatMap(({ directive, what, whole }) =>
       whole ? [...walkBound([directive])].map((line) => [line, what] as const) : [],
@@ -138,7 +139,7 @@ function assignServerOutcomes({ directives }: NodeConfiguration, losses: readonl
   ]);
   const blocks = childrenNamed({ children: directives }, 'virtual_server', 'virtual_server_group');
   return [
-    // The reason is capitalised unless it begins with the program name ldirectord.
+    // The explanation gets a capital first letter, unless it begins with the program name ldirectord.
     ...[...lost].flatMap(([line, what]) =>
       assignOutcome(
         [line],

@@ -49,7 +49,7 @@ export const virtualServer: Rule = {
     return [
       ...serving.map(keepHealthCheckerOnNode),
       {
-        // If every node of the cluster needs the unit file, the plan lists it only once.
+        // If every node needs keepalived-checker.service, the plan lists that unit file once instead of once per node.
         files:
           serving.length === cluster.nodes.length
             ? [unitFile]
@@ -113,8 +113,8 @@ function keepHealthCheckerOnNode(configuration: NodeConfiguration): Contribution
 }
 
 /**
- * Assigns outcomes to the lines that only the health checker uses. Settings and tracked objects that VRRP also uses are
- * copied to the checker's file too, but get their outcome from another rule or from the default.
+ * Assigns outcomes to the lines that only Keepalived's LVS health checker uses. Lines that VRRP also uses are copied to
+ * keepalived-checker.conf too, but get their outcome elsewhere.
  */
 function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: CheckerFile): RuleOutcome[] {
   const { directives, instances, syncGroups, trackFiles, bfdInstances } = configuration;
@@ -155,7 +155,10 @@ function assignHealthCheckerOutcomes(configuration: NodeConfiguration, file: Che
 
 const serverBlocks: readonly string[] = ['virtual_server', 'virtual_server_group', 'SSL'];
 
-/** Returns the settings outside the virtual server blocks that only the health checker uses. */
+/**
+ * Returns the lines that configure only Keepalived's LVS health checker and are outside the virtual server blocks, such
+ * as lvs_timeouts.
+ */
 export function findCheckerSettings({ directives }: NodeConfiguration): BoundDirective[] {
   return directives
     .flatMap((root) => [root, ...root.children])
@@ -173,8 +176,8 @@ const unitFile = {
 } as const;
 
 /**
- * Warns about nodes whose configuration file was not given. They may have virtual servers too, but kp2pcm cannot write
- * their health checker's file.
+ * Warns about nodes whose keepalived.conf was not given. Those nodes may have virtual servers too, but kp2pcm cannot
+ * generate a keepalived-checker.conf for them.
  */
 function reportNodesWithoutConfiguration(
   [first]: readonly NodeConfiguration[],
@@ -229,7 +232,8 @@ export const syncDaemon: Rule = {
 type Found = NonNullable<ReturnType<typeof findSyncDaemon>>;
 
 /**
- * Returns the IPVS synchronisation daemon of a node, and the other `lvs_sync_daemon` lines, which Keepalived ignores.
+ * Returns the lvs_sync_daemon setting that Keepalived uses on a node, and any further such lines, which Keepalived
+ * ignores.
  */
 function findSyncDaemon(configuration: NodeConfiguration) {
   const daemon = readSyncDaemon(configuration);
@@ -245,7 +249,8 @@ function findSyncDaemon(configuration: NodeConfiguration) {
 function translateSyncDaemon({ configuration, daemon }: Found, { lvs }: TranslateOptions): Contribution {
   const { directive } = daemon;
   const file = lvs === 'ldirectord' ? undefined : checkerFile(configuration);
-  // The rule for virtual servers reports a line that cannot be written to the checker's file.
+  // If the lvs_sync_daemon line cannot be written to keepalived-checker.conf, the translation rule `virtual-server`
+  // already reports that.
   if (file?.unwritable.includes(directive)) return {};
   const outcomes = (fate: 'exact' | 'equivalent', how: string) => ({
     outcomes: assignOutcome([directive], fate, `This line is copied to ${checkerFilePath} ${how}`),

@@ -8,7 +8,9 @@ import { listNotifyOwners } from './notify-owners.ts';
 import { sharedTypes } from './placed-service.ts';
 import { trackingOf } from './tracking.ts';
 
-/** The disks and the NFS server that the scripts of a group manage with Keepalived. */
+/**
+ * The disks and the NFS server that the Keepalived scripts of an instance or sync group manage before the migration.
+ */
 export type FoundStorage = ReturnType<typeof findStorage>;
 
 export function findStorage(group: MovingGroup, { configurations }: FailoverCluster) {
@@ -36,7 +38,7 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
   ];
   return {
     scripts,
-    /** The disks that the scripts mount, without duplicates and without network or cluster file systems. */
+    /** The disks that the notify scripts mount, without duplicates and without network or cluster file systems. */
     disks: [
       ...new Map(
         mounts
@@ -45,14 +47,17 @@ export function findStorage(group: MovingGroup, { configurations }: FailoverClus
           .map((mount) => [mount.directory ?? mount.device, mount]),
       ).values(),
     ].reverse(),
-    /** The first line that checks, starts or configures an NFS server. */
+    /** The first keepalived.conf line that checks, starts or configures an NFS server. */
     nfsLine: nfsLines[0],
-    /** The exports that the scripts create, followed by the entries of the first /etc/exports that is not empty. */
+    /**
+     * The NFS exports that the notify scripts create, followed by the exports of the first node whose /etc/exports is
+     * not empty.
+     */
     exports: [
       ...commands.flatMap((command) => (command.kind === 'export' ? command.exports : [])),
       ...(storages.find(({ exports }) => exports.length > 0)?.exports ?? []),
     ],
-    /** The DRBD resource that a script promotes or demotes. */
+    /** The DRBD resource that a notify script promotes or demotes. */
     drbd: commands.find((command) => command.kind === 'drbd')?.resource,
   };
 }
@@ -71,7 +76,7 @@ function completeFromFstab(
     .find(({ device, directory }) =>
       mount.directory === undefined ? device === mount.device : isSamePath(directory, mount.directory),
     );
-  // With a device and a directory, mount(8) does not read the options of /etc/fstab.
+  // If a mount command names both the device and the directory, mount(8) does not read the options in /etc/fstab.
   const readsFstab = mount.device === undefined || mount.directory === undefined;
   return {
     device: mount.device ?? entry?.device,

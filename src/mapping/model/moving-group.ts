@@ -37,10 +37,11 @@ export interface MovingGroup {
   readonly profile: AgentProfile;
   readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
-  /** The VIPs that get no resource here, because an earlier instance already has the same VIP. */
+  /** The VIPs that get no resource in this group, because an earlier instance already has the same VIP. */
   readonly heldElsewhere: readonly HeldElsewhere[];
   /**
-   * The nodes that may run the group: all nodes that configure it, and all peers whose file was not given.
+   * The nodes that may run the resource group: all nodes that configure its instances, and all nodes whose
+   * keepalived.conf was not given.
    */
   readonly nodes: readonly string[];
   /** The virtual MAC interfaces that move with the group. */
@@ -51,10 +52,13 @@ export interface MovingGroup {
 
 interface HeldElsewhere {
   readonly address: FailoverAddress;
-  /** The resource group that holds the VIP. `instance` is the instance that configured the VIP first. */
+  /**
+   * The resource group that already has the duplicate VIP. `instance` names the vrrp_instance that configured the VIP
+   * first.
+   */
   readonly group: string;
   readonly instance: string;
-  /** The interface of the duplicate VIP, if it differs from the interface of the first one. */
+  /** The interface of the duplicate VIP, if the earlier instance has the same VIP on a different interface. */
   readonly otherInterface?: string;
 }
 
@@ -65,8 +69,8 @@ export interface MovingAddress {
   /** The name of the VIP's interface on each node of the group. */
   readonly interfaces: Readonly<Record<string, string>>;
   /**
-   * Present if Keepalived created an interface of this kind for the VIP and the cluster does not keep that
-   * interface.
+   * The kind of interface (VMAC or ipvlan) that Keepalived created for this VIP. Present only if the cluster does not
+   * keep that interface.
    */
   readonly leaves?: MadeInterface['kind'];
   /**
@@ -94,8 +98,8 @@ export interface MovingVmac {
 type KeptVmac = Pick<MovingVmac, 'mac' | 'interfaces' | 'bases'>;
 
 /**
- * Decides which instances and sync groups become resource groups, and assigns ids to the groups and their
- * VIPs. The groups get their ids first, so that they keep their names if an id is taken twice.
+ * Decides which instances and sync groups become resource groups, and assigns resource ids to the groups and their
+ * VIPs. Groups are named first, so that in a name collision the VIP's id changes and not the group's.
  */
 export function buildMovingGroups(
   cluster: FailoverCluster,
@@ -133,8 +137,8 @@ export function buildMovingGroups(
           return [];
         }
         holders.set(key, [...known, holder]);
-        // If the interface name differs between nodes, the id uses the alphabetically first name, so that the
-        // order of the nodes does not matter.
+        // The resource id of a repeated VIP includes its interface name. If the nodes use different names, the
+        // alphabetically first one is taken, so that the id does not depend on the order of the nodes.
         const place = known.length > 0 ? `-${Object.values(interfaces).sort()[0]}` : '';
         return [{ id: ids.reserveId(`vip-${address.first.address.text}${place}`), address, ...moving }];
       });
@@ -177,7 +181,9 @@ function findKeepableVmac(
   return { mac: first.mac, interfaces: collectPerNode('name'), bases: collectPerNode('base') };
 }
 
-/** Creates the entry for a kept virtual MAC interface, if at least one of the VIPs is on that interface. */
+/**
+ * Describes the resource for an instance's virtual MAC interface. Returns an empty list if no VIP is on that interface.
+ */
 function createVmacIfUsed(
   addresses: readonly Pick<MovingAddress, 'address' | 'interfaces'>[],
   instance: FailoverInstance,
@@ -194,8 +200,8 @@ function createVmacIfUsed(
 }
 
 /**
- * If Keepalived created an interface for the VIP and the cluster does not keep it, returns the kind of that
- * interface.
+ * Returns the kind of interface (VMAC or ipvlan) that Keepalived created for the VIP. Returns undefined if Keepalived
+ * created none or the cluster keeps it.
  */
 function findDroppedInterfaceKind(
   { members }: FailoverInstance,
@@ -216,8 +222,9 @@ function findDroppedInterfaceKind(
 }
 
 /**
- * True if the scripts must identify the VIP by its interface too. A link-local or repeated address is
- * ambiguous without its interface, and the cutover puts placeholder addresses on lo.
+ * True if the migration scripts must look for the VIP on one specific interface. A link-local or repeated address is
+ * ambiguous without its interface. A VIP on lo could be confused with the placeholder addresses that the cutover adds
+ * there.
  */
 function isIdentifiedByInterface(
   { address, interfaces, leaves }: Omit<MovingAddress, 'byInterface'>,
@@ -230,9 +237,10 @@ function isIdentifiedByInterface(
 type Holder = Pick<MovingAddress, 'interfaces' | 'leaves'> & Pick<HeldElsewhere, 'group' | 'instance'>;
 
 /**
- * Checks whether a repeated VIP conflicts with its first occurrence, and returns an empty list if it can have
- * its own resource. The two conflict if they share an interface on some node, or if either was on an
- * interface that Keepalived created and the cluster does not keep.
+ * Checks whether two instances that configure the same VIP conflict. Returns an empty list if each can have its own
+ * resource.
+ * They conflict if they use the same interface on some node, or if either used a VMAC or ipvlan interface that the
+ * cluster does not keep.
  */
 function findConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'address'>[] {
   const all = Object.entries(wanted.interfaces);
@@ -245,8 +253,8 @@ function findConflict(holder: Holder, wanted: Holder): Omit<HeldElsewhere, 'addr
 }
 
 /**
- * True if a group needs an active node even without a VIP, because it has notify scripts, routes or rules. A
- * FIFO in global_defs counts too, because Keepalived writes the state of every instance to it.
+ * True if an instance or sync group has notify scripts, routes or rules, and therefore needs an active node even
+ * without a VIP. A notify FIFO counts too, because Keepalived writes the state of every instance to the FIFO.
  */
 function hasStateActions(
   { instances, syncGroups }: FailoverGroup,
@@ -273,8 +281,8 @@ function listEligibleNodes(cluster: FailoverCluster, group: FailoverGroup): stri
 }
 
 /**
- * Returns the interface of a VIP on each node. A peer without a file is assumed to use the same interface as
- * the first node.
+ * Returns the interface of a VIP on each node. A node whose keepalived.conf was not given is assumed to use the same
+ * interface as the first node.
  */
 function findInterfacePerNode(
   members: FailoverInstance['members'],

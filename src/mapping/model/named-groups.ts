@@ -10,7 +10,10 @@ export function findGroupByName(groups: readonly MovingGroup[], name: string): M
   );
 }
 
-/** Sorts the needed-by entries of a service by the resource group that contains each entry's instance. */
+/**
+ * Groups the `needed-by` list of a service in kp2pcm.yaml by resource group. Each item of that list names an instance,
+ * which belongs to one resource group.
+ */
 export function groupDependentsByResourceGroup(
   neededBy: readonly NeededBy[],
   groups: readonly MovingGroup[],

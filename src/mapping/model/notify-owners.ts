@@ -14,7 +14,7 @@ import { isEventSupported, type MovingGroup } from './moving-group.ts';
 /** The notify scripts and the mail setting that one node configures for an instance or a sync group. */
 export interface NotifyMember extends Pick<SyncGroup, 'directive' | 'smtpAlert'> {
   readonly scripts: readonly NotifyScript[];
-  /** The instance itself. It is absent for a sync group. */
+  /** The vrrp_instance that has these notify scripts. Absent if they belong to a sync group. */
   readonly instance?: VrrpInstance;
 }
 
@@ -94,7 +94,8 @@ function listFifoPaths(
 /**
  * Builds the parameters of ocf:kp2pcm:notify for an instance or a sync group. The agent derives FAULT and the effective
  * priority from the location rules of the resource group.
- * @param serviceRules additional words for the parameter `rules`, for services that replace checks
+ * @param serviceRules additions to the agent's parameter `rules`, for cluster services that replace track scripts or
+ * tracked processes
  */
 export function buildNotifyParameters(
   { members, type, name, group }: NotifyOwner,
@@ -163,8 +164,8 @@ function joinMemberWordsPerNode(
 }
 
 /**
- * Returns the user and group of a script as words for an agent parameter. With an empty list, the agent uses
- * Keepalived's default.
+ * Returns the Unix user and group of a script as a list for an agent parameter. If the list is empty, the agent uses
+ * Keepalived's default script user.
  */
 export function toAccountWords(account: ScriptUser | undefined): string[] {
   if (!account) return [];

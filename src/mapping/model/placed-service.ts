@@ -14,14 +14,16 @@ function unitsOfService({ what }: Service): string[] {
 }
 
 /**
- * Returns the unit that a `systemd:` or `service:` agent runs. Each instance of a template unit counts as a separate
- * unit.
+ * Returns the systemd unit that a `systemd:` or `service:` agent runs. The instance name of a template unit, as in
+ * `openvpn@office`, is kept.
  */
 export function parseSystemdUnit(agent: string): string | undefined {
   return /^(?:systemd|service):(.+?)(?:\.service)?$/.exec(agent)?.[1];
 }
 
-/** Returns the instruction for disabling the start of a unit at boot, without stopping the unit now. */
+/**
+ * Returns the instruction that tells the administrator how to disable a systemd unit at boot without stopping it now.
+ */
 export function describeDisablingAtBoot(unit: string, nodes: string): string {
   const [, version, cluster] = /^postgresql@([\d.]+)-(.+?)(?:\.service)?$/.exec(unit) ?? [];
   return version === undefined
@@ -31,8 +33,8 @@ export function describeDisablingAtBoot(unit: string, nodes: string): string {
 }
 
 /**
- * The units that only run /bin/true on Debian and Ubuntu and therefore always stay active, each with an example of the
- * template instance that does the real work. On other distributions, the same names are ordinary services.
+ * The systemd units that only run /bin/true on Debian and Ubuntu and therefore always stay active. Each is mapped to an
+ * example of the template unit that runs the real service. On other distributions, these units are ordinary services.
  */
 const wrappers: ReadonlyMap<string, string> = new Map([
   ['postgresql', 'postgresql@15-main'],
@@ -58,24 +60,25 @@ export function reportUnitsWithoutProcess({ resources }: PlanBody): Diagnostic[]
 
 /** A service that the cluster runs. It is either defined in kp2pcm.yaml or found by --manage-services. */
 export interface PlacedService extends Service {
-  /** The unit names by which checks and notify scripts refer to this service. */
+  /** The systemd unit names by which track scripts and notify scripts refer to this service. */
   readonly units: readonly string[];
   /**
-   * The resource group that this service is a member of. It is undefined for a clone, and if the instance does not
-   * exist.
+   * The resource group that this service is a member of. Undefined if the service is a clone, or if kp2pcm.yaml makes
+   * it follow an instance that does not exist.
    */
   readonly home?: MovingGroup | undefined;
   /** The resource groups that need this service, if it is a clone. */
   readonly needing: readonly (NeededBy & { readonly group: MovingGroup })[];
   /**
-   * Set if --manage-services has found this service. Stored plans, the scripts and `verify` recognise such a service by
-   * the rule name in its origin.
+   * Present if --manage-services created this service from a track script, tracked process or notify script. In
+   * plan.json, `origin.rule` marks such a service for the migration scripts and `kp2pcm verify`.
    */
   readonly found?: { readonly unit: string; readonly nodes: readonly string[]; readonly origin: Origin };
 }
 
 /**
- * Links a service in kp2pcm.yaml to its resource groups. Instances of one sync group share one colocation constraint.
+ * Resolves the instance names of a service in kp2pcm.yaml to resource groups. If several instances of one sync group
+ * need the service, they share one colocation constraint.
  */
 export function placeService(service: Service, groups: readonly MovingGroup[]): PlacedService {
   const { place } = service;
@@ -89,8 +92,8 @@ export function placeService(service: Service, groups: readonly MovingGroup[]): 
 }
 
 /**
- * Describes a unit that --manage-services has found as if kp2pcm.yaml defined it. The caller adds its placement and
- * operations.
+ * Creates a service definition, like one in kp2pcm.yaml, for a systemd unit that --manage-services has found. The
+ * caller adds the placement and the operations.
  */
 export function createServiceForUnit(id: string, at: Span, found: NonNullable<PlacedService['found']>) {
   const what = { kind: 'agent', agent: { value: `systemd:${found.unit}`, at } } as const;
@@ -98,9 +101,10 @@ export function createServiceForUnit(id: string, at: Span, found: NonNullable<Pl
 }
 
 /**
- * Returns where a service runs relative to a resource group. `home` is the group that the service moves with, or the
- * given group for a clone. `score` is the score with which the group needs a clone. Returns undefined if the service
- * follows an instance that does not exist.
+ * Returns whether a service runs in the given resource group, in another group, or as a clone on every node. Returns
+ * undefined if the service follows an instance that does not exist.
+ * For a group member, `home` is its group. For a clone, `home` is the given group and `score` is the colocation score
+ * between the two.
  */
 export function locateService({ place, home, needing }: PlacedService, group: MovingGroup) {
   if (place.kind === 'clone') {

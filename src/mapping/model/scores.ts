@@ -32,21 +32,21 @@ export function decideStickiness({ source }: MovingGroup): {
 }
 
 /**
- * Finds the instances that take the VIPs back only when Keepalived starts. In Pacemaker, the group stays
- * where it is instead.
+ * Finds the instances that preempt despite nopreempt, but only at the moment Keepalived starts. Pacemaker does not move
+ * their VIPs back.
  */
 export function findMembersPreemptingAtStart(group: MovingGroup): MemberOf<VrrpInstance>[] {
-  // A node with an equal priority can also win, because Keepalived breaks a tie by the source address.
+  // The bonus of 1 includes nodes with an equal priority. They can also become MASTER, because Keepalived breaks a tie
+  // by the source address.
   const able = decideStickiness(group).sticky ? findPreemptingMembers(group.source, 1) : [];
   // Up to Keepalived 1.4, a node with both state MASTER and nopreempt still preempts when it starts.
   return able.filter(({ configured: { state, preempts } }) => state.value === 'MASTER' && !preempts.value);
 }
 
 /**
- * Finds the members whose priority can exceed that of another node, with weights included. No other member
- * ever preempts.
- *
- * @param bonus a number that is added to each member's priority before the comparison
+ * Finds each node's instances whose priority, with weights included, can exceed the priority on another node. Only
+ * those instances can ever preempt.
+ * @param bonus a number that is added to each instance's priority before the comparison
  */
 function findPreemptingMembers(source: FailoverGroup, bonus = 0): MemberOf<VrrpInstance>[] {
   const { effects } = trackingOf(source);
@@ -64,8 +64,8 @@ function findPreemptingMembers(source: FailoverGroup, bonus = 0): MemberOf<VrrpI
 }
 
 /**
- * Finds the nopreempt lines that have no effect, because their node never has a higher priority than another
- * node. Returns no lines if the file of a peer is missing, because its priority is unknown.
+ * Finds the nopreempt lines that have no effect, because their node never has a higher priority than another node.
+ * Returns no lines if the keepalived.conf of some node was not given, because that node's priority is unknown.
  */
 export function findIneffectiveNopreemptLines({ groups, nodes }: FailoverCluster): ReadonlySet<string> {
   if (nodes.some(({ file }) => file === undefined)) return new Set();
@@ -86,7 +86,7 @@ export function computePreemptDelays(group: MovingGroup) {
   const members = membersOf(group.source);
   const waits = group.nodes.map((node) => {
     const own = members.filter((member) => member.node === node);
-    // A peer without a file is assumed to wait as the others do.
+    // A node whose keepalived.conf was not given is assumed to have the longest preempt_delay of the other nodes.
     const delays = (own.length > 0 ? own : members).map(({ configured }) => configured.preemptDelayMs.value);
     return { node, delayS: Math.ceil(Math.max(0, ...delays) / 1000) };
   });
@@ -96,11 +96,10 @@ export function computePreemptDelays(group: MovingGroup) {
 export type NodeScore = ReturnType<typeof computeNodeScores>[number];
 
 /**
- * Converts the priorities of a group to location scores, with the same numbers if possible.
- *
- * Pacemaker bans a node whose total score is below zero, even the last node, whereas Keepalived limits a
- * priority to at least 1. If weights or penalties could make a total negative, all scores of the group are
- * raised by the same multiple of 1000. A total of exactly 0 still runs (measured).
+ * Converts the VRRP priorities of a resource group to location scores, with the same numbers if possible.
+ * Keepalived never lets a priority fall below 1, but Pacemaker bans a node whose total score is negative, even the last
+ * node. A total of 0 is still allowed (measured). If a total could become negative, all scores of the group are
+ * therefore raised by the same multiple of 1000.
  */
 export function computeNodeScores(group: MovingGroup) {
   const { bases, lowest, waiting, unreported } = computeBaseScores(group);
@@ -109,19 +108,23 @@ export function computeNodeScores(group: MovingGroup) {
   const highest = Math.max(...bases.map(({ base }) => base));
   return bases.map(({ node, instance, base }) => ({
     node,
-    // A group that follows a promoted resource gets equal scores. Otherwise Pacemaker would move the database
-    // to the VIP's preferred node.
+    // If the resource group follows a promoted resource, such as a database primary, all nodes get the same score.
+    // Otherwise Pacemaker would move the primary to the VIP's preferred node.
     score: (group.following ? highest : base) + offset,
     /** Keepalived's priority on this node, or undefined if the node's file was not given. */
     priority: instance?.priority.value,
-    /** This node's configuration of the group's first instance, whose priority determines the score. */
+    /**
+     * The first vrrp_instance of the resource group, as this node configures it. Its priority determines the node's
+     * score.
+     */
     instance,
   }));
 }
 
 /**
- * Computes the score of each node before any offset is added, the lowest score that weights can cause, and
- * the temporary penalties.
+ * Computes each node's location score before the scores are raised to avoid negative totals. Also returns the lowest
+ * score that tracking weights can cause, and the penalties for a node that is in preempt_delay or has no check results
+ * yet.
  */
 export function computeBaseScores(group: MovingGroup) {
   const { effects, watched } = trackingOf(group.source);
@@ -131,7 +134,8 @@ export function computeBaseScores(group: MovingGroup) {
   const read = group.nodes.map((node, place) => {
     const instance = known[place];
     const given = instance ? instance.priority.value : described ? guessPeerPriority(described) : 100;
-    // A peer without a file is assumed to track what the known node tracks.
+    // A node whose keepalived.conf was not given is assumed to track the same scripts and interfaces as the first node
+    // that tracks any.
     const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
     const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
@@ -145,22 +149,22 @@ export function computeBaseScores(group: MovingGroup) {
     base: given === ownerPriority ? Math.max(base, most + 1) : base,
   }));
   const lowest = Math.min(...read.map((range) => range.lowest));
-  // The penalty is larger than any difference between two nodes, so a penalised node never takes the group
-  // from another node.
+  // The score penalty for a node in preempt_delay or without check results exceeds any score difference between two
+  // nodes. Such a node therefore never takes the resource group from another node.
   const loss = Math.max(most, ...bases.map(({ base }) => base)) - lowest + 1;
   const inThousands = Math.ceil(loss / 1000) * 1000;
   return {
     bases,
     lowest,
     /**
-     * The penalty for a node that is waiting for preempt_delay, or 0 if no node waits. It is finite, so that
-     * the node can still take over if no other node can. It is a multiple of 1000, so that the priority stays
-     * recognisable in the score.
+     * The score penalty for a node that is waiting for preempt_delay, or 0 if no node has a delay.
+     * The penalty is finite, so that the node can still take over if no other node can. It is a multiple of 1000, so
+     * that the VRRP priority stays recognisable in the score.
      */
     waiting: computePreemptDelays(group).length > 0 ? -inThousands : 0,
     /**
-     * The penalty for a node whose checks have not reported yet, or 0 if the group has no checks. It is
-     * rounded up to a multiple of 1000 if the scores are raised by that much anyway, so that it stays the
+     * The score penalty for a node whose checks have no result yet, or 0 if the resource group has no checks.
+     * If this penalty alone forces all scores to be raised, it is rounded up to a multiple of 1000. It then stays the
      * same when a priority changes.
      */
     unreported: watched.length > 0 ? -(lowest >= 0 && lowest < loss ? inThousands : loss) : 0,
@@ -168,8 +172,9 @@ export function computeBaseScores(group: MovingGroup) {
 }
 
 /**
- * Guesses the priority of a peer whose file was not given: one less than a known MASTER, or equal to a known
- * BACKUP. With this guess, a failed check still moves the group.
+ * Guesses the priority of a node whose keepalived.conf was not given. The guess is one less than the given instance's
+ * priority if that has state MASTER, and equal to it otherwise. With this guess, a failed check still causes a
+ * failover.
  */
 function guessPeerPriority({ state, priority }: VrrpInstance): number {
   return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;

@@ -35,7 +35,8 @@ type AnalysedCheck = ReturnType<typeof analyseChecks>[number];
 
 function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Surroundings) {
   const declared = new Map(companion?.checks?.map(({ name, service }) => [name.value, service]));
-  // The effects are indexed by check, because a configuration may have thousands of checks and groups.
+  // The track_script and track_process entries are indexed by the check that they name, because a configuration may
+  // have thousands of checks and groups.
   const effects = groups.flatMap((group) =>
     trackingOf(group.source).effects.map((effect) => ({ group, effect })),
   );
@@ -55,7 +56,8 @@ function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Su
       /** True if kp2pcm.yaml names the service that this check tests. */
       isDeclared: unit !== undefined,
       /**
-       * The service or host that the check tests. It is undefined unless it is recognised and is the same on all nodes.
+       * The service or host that the check tests. Undefined if kp2pcm does not recognise the check's command, or if the
+       * nodes test different things.
        */
       idiom: isAlike ? idiom : undefined,
       /**
@@ -67,7 +69,7 @@ function analyseChecks({ scripts, processes }: Checks, { groups, companion }: Su
       ),
       definitions: variants.flatMap(({ directives }) => directives),
       nodes: variants.flatMap(({ nodes }) => nodes),
-      /** The resource groups that track this check, each with the effects of the check on it. */
+      /** The resource groups that track this check, each with the check's weight on every node. */
       tracked: [...byGroup].map(([group, own]) => ({ group, effects: own.map(({ effect }) => effect) })),
     };
   };
@@ -84,18 +86,22 @@ export function trackedObjectKey({ kind, name }: Pick<TrackEffect, 'kind' | 'nam
 /** A check of one resource group, paired with the cluster service that the check tests. */
 export type AskedService = ReturnType<typeof matchChecksToServices>[number];
 
-/** A cluster service that a check tests, and the unit name by which the check refers to it. */
+/**
+ * A cluster service that a vrrp_script or vrrp_track_process tests, and the systemd unit name by which that check
+ * refers to the service.
+ */
 interface FoundService {
   readonly service: PlacedService;
   readonly unit: string;
-  /** True if the check may test more than this service, or something else. */
+  /** True if kp2pcm is not sure that the check tests this service and nothing else. */
   readonly isGuess: boolean;
 }
 
 /**
- * Pairs each check of each resource group with the service that it tests, and decides what becomes of the check.
+ * Pairs each vrrp_script and vrrp_track_process of each resource group with the cluster service that it tests, and
+ * decides whether the check is still needed.
  * @param servicesOf returns the services that a check tests
- * @param told the IDs of the groups whose notify scripts or FIFOs are notified of check results
+ * @param told the IDs of the resource groups whose notify scripts or FIFOs are notified of check results
  */
 function matchChecksToServices(
   asking: readonly AnalysedCheck[],
@@ -106,31 +112,35 @@ function matchChecksToServices(
     servicesOf(check).flatMap((asked) =>
       check.tracked.flatMap(({ group, effects }) => {
         const place = locateService(asked.service, group);
-        // A check with `reverse` requires that the service is not running, so the service cannot replace it.
+        // A check that is tracked with `reverse` requires the service to be down. A cluster resource for the service
+        // cannot replace such a check.
         if (!place || effects.some(({ reverse }) => reverse)) return [];
         return [{ ...check, ...asked, ...place, group, effects, isTold: told.has(group.id) }];
       }),
     ),
   );
-  // If several services match a check, a member of the group is preferred, and then a clone that the group needs.
+  // If a check matches several services, a member of the resource group is preferred. The second choice is a clone that
+  // the group is colocated with.
   const rankMatch = ({ runs, score }: (typeof found)[number]) =>
     runs === 'in the group' ? 2 : score === undefined ? 0 : 1;
   const placeKey = (object: (typeof found)[number]) => `${trackedObjectKey(object)} ${object.group.id}`;
   const there = groupedBy(found, placeKey);
   type Reported = 'member' | 'distant' | 'counted' | 'needed-by';
   const decideCheckRole = ({ runs, isGuess, score }: (typeof found)[number]): Reported => {
-    // The cluster monitors the members of a group itself, so the check is not needed.
+    // The tested service is a member of the resource group, so Pacemaker monitors it and the check is not needed.
     if (runs === 'in the group' && !isGuess) return 'member';
-    // The check stays but can succeed on one node only, which causes a warning.
+    // The tested service runs on only one node, so the check fails on all others. The check is kept, and kp2pcm warns
+    // about it.
     if (runs !== 'on every node') return 'distant';
-    // If the group needs the clone with a score, a colocation constraint replaces the check.
+    // The tested service is a clone. If the resource group is colocated with the clone (`needed-by`), that constraint
+    // replaces the check.
     return score === undefined ? 'counted' : 'needed-by';
   };
   return found
     .filter((object) => there.get(placeKey(object))?.every((other) => rankMatch(other) <= rankMatch(object)))
     .map((object) => {
       const same = found.filter(({ group, service }) => group === object.group && service === object.service);
-      /** The combined weight of all checks with which this group tests the service. */
+      /** The combined weight of all checks that this resource group uses to test the same service. */
       const weight = object.service.found
         ? object.score
         : sumWeightsToScore(same.flatMap(({ effects }) => effects));
@@ -138,7 +148,10 @@ function matchChecksToServices(
     });
 }
 
-/** Adds up the weights of several checks of one service, and returns the equivalent score for needed-by. */
+/**
+ * Adds up the Keepalived weights of several checks of one service. Returns the equivalent colocation score for
+ * `needed-by` in kp2pcm.yaml.
+ */
 export function sumWeightsToScore(
   effects: readonly Pick<TrackEffect, 'weight' | 'name'>[],
 ): NeededBy['score'] {
@@ -149,8 +162,9 @@ export function sumWeightsToScore(
 }
 
 /**
- * Returns the cluster services that a check tests. For a script that is not recognised, it guesses from names such as
- * `check_nginx.sh`. It guesses only services that do not run on every node, because only those can make the check fail.
+ * Returns the cluster services that a vrrp_script or vrrp_track_process tests.
+ * For an unrecognised script, the service is guessed from names such as `check_nginx.sh`. Clones are never guessed,
+ * because they run on every node and so do not make the check fail.
  */
 function findServicesTestedBy(
   { kind, name, idiom, check: { variants } }: AnalysedCheck,
@@ -170,10 +184,10 @@ function findServicesTestedBy(
 }
 
 /**
- * Decides for --manage-services which checks become a clone of the service that they test, and records why the others
- * stay checks. If two checks test the same service, the first one becomes the clone.
+ * Decides which checks --manage-services replaces with a clone of the tested service, and records why each other check
+ * is kept. If two checks test the same service, only the first is replaced.
  * @param isTaken true if the check tests a service that the cluster already runs
- * @param isStopped true if a notify script may stop the service of the check
+ * @param isStopped true if a notify script may stop the service that the check tests
  */
 function convertChecksToClones(
   asking: readonly AnalysedCheck[],
@@ -183,10 +197,12 @@ function convertChecksToClones(
 ) {
   const own = new Set<string>();
   const findReasonToKeepCheck = (unit: string, check: AnalysedCheck) => {
-    // A service can be only one resource, and kp2pcm.yaml or a notify script has already provided this one.
+    // The tested service already has a resource, from kp2pcm.yaml or from a notify script, and must not get a second
+    // one.
     if (isTaken(check)) return 'taken';
     if (isStopped(check, unit)) return 'stopped';
-    // A colocation constraint has one score for all nodes, and cannot require that the service is not running.
+    // The check is kept if its weights differ between nodes or it uses `reverse`. A colocation constraint can express
+    // neither.
     return own.has(unit) || !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };
   const clones = new Map<AnalysedCheck, FoundService>();
@@ -210,7 +226,8 @@ function convertChecksToClones(
 function createCloneForCheck(check: AnalysedCheck, unit: string, id: string, at: Span): PlacedService {
   const { kind, name, nodes, tracked, intervalMs } = check;
   const why = `runs ${unit} on every node where ${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name} checked it`;
-  // A penalty where the service is not running is equivalent to a bonus of the same size where it is running.
+  // A negative Keepalived weight becomes a positive colocation score. Penalising nodes without the service has the same
+  // effect as preferring nodes with it.
   const needing = tracked.map(({ group, effects: [first] }) => ({
     group,
     instance: { value: group.source.name, at: first?.from[0]?.directive.span ?? at },
@@ -235,8 +252,8 @@ export function hasSameWeightOnAllNodes({ group, effects }: AnalysedCheck['track
 }
 
 /**
- * Lists the notify scripts of a resource group that the cluster can run, with those of the instances first. `call` is
- * set for a script that only starts or stops one service.
+ * Lists the notify scripts of a resource group that the cluster can run: first those of the instances, then those of
+ * the sync group. If a script only starts or stops one service, `call` describes that command.
  */
 export function listNotifyScripts(group: MovingGroup) {
   return listNotifyOwners(group).flatMap(({ members }) =>
@@ -249,8 +266,8 @@ export function listNotifyScripts(group: MovingGroup) {
 }
 
 /**
- * Lists the files that the notify scripts of a resource group run, without duplicates. Service commands such as
- * `/etc/init.d/X start` are left out.
+ * Lists the paths of the script files that a resource group's notify lines execute, without duplicates. Service
+ * commands such as `/etc/init.d/X start` are left out.
  */
 export function listNotifyScriptFiles(group: MovingGroup): string[] {
   const files = listNotifyScripts(group).flatMap(({ script, call }) =>
@@ -274,7 +291,8 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
         ({ node: on, script: { event }, call: other }) =>
           on === node && event === 'backup' && other?.verb === 'stop' && other.unit === call.unit,
       );
-      // Any other start or stop conflicts with the cluster, which treats it as a failure or reverts it.
+      // A notify script conflicts with Pacemaker if it starts or stops a service differently than Pacemaker would.
+      // Pacemaker treats that as a failure or reverts it.
       const isAgainst = !isLeft && !(runs === 'on every node' && call.verb === 'start');
       return [{ script, call, service, group, stopsInBackup, isLeft, isAgainst }];
     });
@@ -282,18 +300,19 @@ function findServiceCommands(groups: readonly MovingGroup[], services: readonly 
 }
 
 /**
- * True if the cluster does the same as this command to a group member: start it in MASTER, and stop it in other states.
+ * True if Pacemaker makes this notify command redundant for a service in the resource group. Pacemaker starts such a
+ * service on the MASTER and stops it in all other states.
  */
 function isDoneByCluster({ verb, event }: Pick<ServiceCall, 'verb'> & { readonly event: string }): boolean {
   return verb === 'start' ? event === 'master' : !['master', 'any'].includes(event);
 }
 
 /**
- * Finds the services that notify scripts only start in MASTER and stop in other states. A group member can replace
- * those scripts.
+ * Finds the services that notify scripts only start in MASTER and stop in other states. Adding such a service to the
+ * resource group replaces those scripts.
  * @param owners the instances and sync groups that have notify scripts, each with its resource group and the commands
  * of each node
- * @param taken the units that the cluster already runs
+ * @param taken the systemd units that the cluster already runs
  */
 export function findServicesOfNotifyScripts<
   Command extends Pick<NotifyScript, 'argv'> & { readonly event: string },
@@ -318,8 +337,8 @@ export function findServicesOfNotifyScripts<
   return [...groupedBy(called, ({ unit }) => unit)].flatMap(([unit, callers]) => {
     const [{ group }] = callers;
     const nodes = callers.flatMap((caller) => caller.nodes);
-    // A service stays with the scripts if another group also starts or stops it, because the cluster would see that as
-    // a failure.
+    // If the notify scripts of two resource groups start or stop the same service, the service does not become a
+    // resource. Pacemaker would treat the other group's commands as failures.
     const areTwins =
       callers.every((caller) => caller.group === group) &&
       nodes.every(
@@ -334,8 +353,8 @@ export function findServicesOfNotifyScripts<
 }
 
 /**
- * Creates the group members that replace notify scripts with --manage-services.
- * @param taken the units that the cluster already runs
+ * For --manage-services, turns the services that notify scripts start and stop into members of the resource group.
+ * @param taken the systemd units that the cluster already runs
  */
 function convertNotifyScriptsToServices(
   groups: readonly MovingGroup[],
@@ -349,7 +368,8 @@ function convertNotifyScriptsToServices(
       const isOnAll = [...listConfiguredNodes(group)].every((node) =>
         members.some((member) => member.node === node),
       );
-      // A node without this instance runs no script, so it is represented by an empty list.
+      // A node that does not configure this instance runs none of its notify scripts, so that node gets an empty script
+      // list.
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
@@ -365,9 +385,10 @@ function convertNotifyScriptsToServices(
       place: { kind: 'follows', instance: { value: home.source.name, at }, start: 'after' },
       home,
       needing: [],
-      // A failed stop is ignored. It would otherwise block the VIPs or fence the node, whereas Keepalived released the
-      // VIPs. The timeouts must exceed the 90 s that systemd gives a unit (DefaultTimeoutStartSec and
-      // DefaultTimeoutStopSec in systemd-system.conf(5)).
+      // If the service fails to stop, Pacemaker ignores that, just as Keepalived released the VIPs anyway. Otherwise
+      // Pacemaker would block the VIPs or fence the node.
+      // The timeouts must exceed systemd's default of 90 s for starting or stopping a unit (see
+      // systemd-system.conf(5)).
       operations: [
         { name: 'start', timeout: '100s' },
         { name: 'stop', timeout: '100s', onFail: 'ignore' },
@@ -379,7 +400,10 @@ function convertNotifyScriptsToServices(
 /** The decisions about which cluster services replace checks and notify scripts. */
 export type SettledServices = ReturnType<typeof settleServices>['services'];
 
-/** The input, besides the checks themselves, that the decisions about services depend on. */
+/**
+ * The cluster, its resource groups and kp2pcm.yaml, which are needed to decide which services replace checks and notify
+ * scripts.
+ */
 interface Surroundings {
   readonly cluster: FailoverCluster;
   readonly groups: readonly MovingGroup[];
@@ -450,7 +474,7 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
       asked,
       called,
       storageScripts,
-      /** The checks that test a service but that --manage-services does not replace, each with the reason. */
+      /** The checks that test a service but that --manage-services keeps as checks, each with the reason. */
       staying: staying.filter((check) => !gone.has(trackedObjectKey(check))),
       waitingFor,
       pings: pings.map(mergeVariants),
@@ -464,7 +488,10 @@ export function settleServices(found: Checks, surroundings: Surroundings, ids: E
   };
 }
 
-/** Returns a function that finds the IDs of the resource groups in which a check has one of the given roles. */
+/**
+ * Returns a lookup function from a check to the IDs of resource groups. It finds the groups in which the check is
+ * translated in one of the given ways, such as `member` or `needed-by`.
+ */
 function indexGroupsByCheckRole(asked: readonly AskedService[]) {
   const askedBy = groupedBy(asked, trackedObjectKey);
   return (check: string, ...becoming: readonly AskedService['becomes'][]) =>
@@ -474,8 +501,8 @@ function indexGroupsByCheckRole(asked: readonly AskedService[]) {
 }
 
 /**
- * True if a notify script may stop the service that a check tests. The checked process may belong to a unit with a
- * different name, so any stop command counts unless it is clearly for another service.
+ * True if a notify script may stop the service that a check tests. A checked process may belong to a systemd unit with
+ * a different name, so any stop command counts unless it is clearly for another service.
  */
 function mayBeStoppedByNotifyScript(
   { tracked, idiom }: AnalysedCheck,
@@ -488,7 +515,10 @@ function mayBeStoppedByNotifyScript(
     );
 }
 
-/** Returns the services that a check tests, among those that replace notify scripts. */
+/**
+ * Returns the services that a check tests, considering only services that --manage-services created from notify
+ * scripts.
+ */
 function findStoppedServices(
   check: AnalysedCheck,
   notified: readonly PlacedService[],
@@ -503,8 +533,8 @@ function findStoppedServices(
 }
 
 /**
- * Returns whether a check tests only this unit (`only`) or more than this unit (`also`), collected over all nodes. The
- * unit is one that notify scripts stop. Mere guesses are left out.
+ * Classifies how a check relates to a systemd unit that notify scripts stop. The result contains `only` if on some node
+ * the check tests just that unit, and `also` if it tests other things too. Uncertain matches are left out.
  */
 function classifyCheckOfUnit(check: AnalysedCheck, unit: string, stopped: readonly StoppedCheck[]) {
   if (check.isDeclared && !asksForOther(check.idiom, unit)) return new Set<Answer>(['only']);
@@ -515,8 +545,8 @@ function classifyCheckOfUnit(check: AnalysedCheck, unit: string, stopped: readon
 }
 
 /**
- * True if making the unit a group member could cause a deadlock. The check would stay and ban every node until the unit
- * runs, but the unit would start only after the VIPs.
+ * True if adding a systemd unit to the resource group could cause a deadlock with a check. The check would ban the
+ * group from every node until the unit runs, but the unit would start only after the group's VIPs.
  */
 function mayDeadlockWithUnit(
   check: AnalysedCheck,
@@ -531,8 +561,8 @@ function mayDeadlockWithUnit(
 }
 
 /**
- * Merges the variants of a ping check into one agent for all nodes, even if their intervals differ. pcs refuses two
- * ping agents that set the same attribute.
+ * Merges the per-node definitions of a ping check into one resource for all nodes, even if their intervals differ. pcs
+ * refuses two ping resources that set the same node attribute.
  */
 function mergeVariants({ check, nodes, definitions: directives }: AnalysedCheck): AnalysedCheck['check'] {
   return {
@@ -542,7 +572,8 @@ function mergeVariants({ check, nodes, definitions: directives }: AnalysedCheck)
 }
 
 /**
- * Lists the checks that --manage-services would replace, and the agent for each. It does not use up any resource IDs.
+ * Lists the checks that --manage-services would replace, each with the resource agent that would replace it. This is a
+ * dry run that reserves no resource IDs.
  */
 export function findCheckOffers(found: Checks, surroundings: Surroundings): CheckOffer[] {
   const { asked, gone } = settleServices(found, surroundings, new ElementIds()).services;

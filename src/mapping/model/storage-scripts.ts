@@ -19,7 +19,10 @@ export function filesystemOf({ what }: PlacedService): MountedFilesystem | undef
   return what.kind === 'ganesha' ? what.ganesha.filesystem : undefined;
 }
 
-/** Finds the notify scripts that `nfs` and `filesystem` of kp2pcm.yaml replace. A script with any other command stays. */
+/**
+ * Finds the notify scripts that the `nfs` and `filesystem` services in kp2pcm.yaml replace completely. A script that
+ * also runs any other command is not replaced.
+ */
 export function findStorageScripts(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],

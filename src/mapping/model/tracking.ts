@@ -15,7 +15,10 @@ import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { LocationRule } from '../../plan/plan.ts';
 import type { MovingGroup } from './moving-group.ts';
 
-/** The name of a tracked object and the block that defines it. A tracked interface has no such block. */
+/**
+ * The name of a tracked script, file, process, BFD session or interface, and the block that defines it. An interface
+ * has no such block.
+ */
 export interface Definition {
   readonly name: string;
   readonly directive?: BoundDirective;
@@ -24,31 +27,37 @@ export interface Definition {
 /** A tracked object, such as a script or an interface, and the agents that monitor it. */
 export interface ObjectCheck<One> {
   readonly name: string;
-  /** The key that `checkKeyOf` returns for every effect of this object. */
+  /** The key that links track entries to this check. It equals the result of `getCheckKeyForTrackEntry` for those entries. */
   readonly key: string;
-  /** There is one variant, and therefore one agent, for each set of nodes that define the object in the same way. */
+  /**
+   * The resources that monitor the tracked script, interface, file, process or BFD session. Nodes with the same
+   * definition share one resource.
+   */
   readonly variants: readonly Variant<One>[];
   /** The IDs of the resource groups in which a cluster service replaces this check. */
   readonly notCountedBy?: ReadonlySet<string>;
   /**
-   * The IDs of the resource groups that use this check, but whose tracking entries get their outcomes from another
-   * rule.
+   * The IDs of the resource groups in which this check tests a service that runs on only one node. The translation rule
+   * for services assigns the outcomes of their track entries.
    */
   readonly spokenForIn?: ReadonlySet<string>;
 }
 
 export interface Variant<One> {
-  /** The resource ID of the agent. */
+  /** The ID of the resource that runs this check. */
   readonly id: string;
-  /** The name of the node attribute that the agent sets. */
+  /** The name of the node attribute in which the check's resource stores its result. */
   readonly attribute: string;
   readonly definition: One;
-  /** The blocks that define the object, one for each node whose configuration file was given. */
+  /**
+   * The blocks, such as vrrp_script, that define this check. There is one for each node whose keepalived.conf was
+   * given.
+   */
   readonly directives: readonly BoundDirective[];
   readonly nodes: readonly string[];
 }
 
-/** The checks that the resource groups need, sorted by the kind of tracked object. */
+/** The checks that the resource groups need, by kind: scripts, interfaces, files, processes and BFD sessions. */
 export type Checks = {
   readonly scripts: readonly ObjectCheck<VrrpScript>[];
   readonly links: readonly ObjectCheck<Definition>[];
@@ -57,20 +66,20 @@ export type Checks = {
   readonly sessions: readonly ObjectCheck<BfdInstance>[];
 };
 
-/** The effect of a tracked object on one resource group on one node. */
+/** How a tracked script, interface, file, process or BFD session affects one resource group on one node. */
 export type TrackEffect = Omit<ObjectEntry, 'from'> & {
   readonly node: string;
   /**
-   * True for the instance's own interface. Its failure always means FAULT, so its weight is constant while the node can
-   * run the group.
+   * True if the tracked interface is the one on which the instance runs. Its failure always means FAULT, so on a node
+   * that can run the resource group, its weight never changes.
    */
   readonly isOwn?: boolean;
   readonly from: readonly BoundDirective[];
 };
 
 /**
- * Returns what each node tracks for a group, after applying Keepalived's rules for weights and sync groups. Tracked
- * files and BFD sessions were already resolved when the configuration was read.
+ * Returns what each node tracks for an instance or sync group, after applying Keepalived's rules for weights and sync
+ * groups. The rules for tracked files and BFD sessions were already applied when keepalived.conf was read.
  */
 export function trackingOf(group: FailoverGroup) {
   const known = trackings.get(group) ?? readTracking(group);
@@ -78,7 +87,7 @@ export function trackingOf(group: FailoverGroup) {
   return known;
 }
 
-/** The results are cached, because several rules need the tracking of the same group. */
+/** Caches what each instance or sync group tracks, because several translation rules need that. */
 const trackings = new WeakMap<FailoverGroup, ReturnType<typeof readTracking>>();
 
 function readTracking(group: FailoverGroup) {
@@ -95,8 +104,8 @@ function readTracking(group: FailoverGroup) {
     })),
   );
   const own = entries.flatMap(({ effect, why }) => (why ? [] : [effect]));
-  // The entries of the sync group itself apply to every member. If a member has priority 255, their weights become 0,
-  // so that a failure means FAULT.
+  // The track entries of a vrrp_sync_group apply to all its instances. If one instance has priority 255, the weights of
+  // these entries become 0, so that a failure means FAULT.
   const owners = new Set(
     members.flatMap((member) => (member.configured.priority.value === ownerPriority ? [member.node] : [])),
   );
@@ -108,18 +117,23 @@ function readTracking(group: FailoverGroup) {
   const effects = mergeDuplicateEffects([...own, ...shared]);
   const counted = new Set(effects.map(objectOnNodeKey));
   return {
-    /** The effects of all tracking entries that Keepalived uses. */
+    /**
+     * The track entries that Keepalived uses, such as those in track_script, each with its node and effective weight.
+     */
     effects,
     /** The interfaces whose failure puts an instance of the group into FAULT even without a track_interface entry. */
     links,
-    /** Everything that an agent must monitor: the interfaces in `links` and the objects of the other effects. */
+    /**
+     * Everything that the cluster must monitor for this group: the implicitly tracked interfaces and the targets of its
+     * track entries.
+     */
     watched: [
       ...links,
       ...effects.filter((effect) => !effect.isNeverUp && !isLink.has(objectOnNodeKey(effect))),
     ],
     /**
-     * The entries that Keepalived ignores, each with the reason. `isCounted` is true if the object still counts through
-     * another entry, such as one of the sync group.
+     * The track entries that Keepalived ignores, each with the reason. `isCounted` is true if the same script or
+     * interface is still tracked through another entry, such as one of the sync group.
      */
     dropped: entries.flatMap(({ effect, why }) =>
       why
@@ -127,18 +141,18 @@ function readTracking(group: FailoverGroup) {
         : [],
     ),
     /**
-     * The weighted entries that only some members of a sync group have. In Keepalived, such an entry alone does not
-     * move the group.
+     * The weighted track entries that only some instances of a sync group have. In Keepalived, such an entry alone
+     * cannot cause a failover.
      */
     partial: findEntriesOfSomeMembers(group, own, [...links, ...shared]),
   };
 }
 
 /**
- * Returns why Keepalived ignores a tracking entry, or undefined if it uses the entry. An instance with priority 255
- * ignores all weighted entries. A member of a sync group without sync_group_tracking_weight ignores weighted scripts.
- * Its weights for interfaces and processes still apply, although Keepalived 2.2.7 logs that it ignores those of
- * interfaces (measured).
+ * Returns why Keepalived ignores a track entry, or undefined if Keepalived uses it.
+ * - An instance with priority 255 ignores all weighted entries.
+ * - An instance in a sync group without sync_group_tracking_weight ignores weighted scripts. Weighted interfaces and
+ * processes still count (measured), although Keepalived 2.2.7 logs that it ignores the interfaces.
  */
 function findReasonToIgnoreEntry(
   { kind, weight }: ObjectEntry,
@@ -165,14 +179,17 @@ export function listEffectiveTrackEntries(
   return { trackScripts: left('script'), trackInterfaces: left('interface') };
 }
 
-/** Returns the interface that Keepalived monitors as the instance's own, or undefined with dont_track_primary. */
+/**
+ * Returns the interface on which the instance runs, which Keepalived tracks by default. Returns undefined with
+ * dont_track_primary.
+ */
 function findOwnTrackedInterface({ tracksOwnInterface, interface: own }: VrrpInstance): string | undefined {
   return tracksOwnInterface.value ? own.value : undefined;
 }
 
 /**
- * Returns the interfaces that Keepalived monitors implicitly: each instance's own, and those of its VIPs without
- * no_track.
+ * Returns the interfaces that Keepalived tracks without a track_interface entry: the interface of each instance, and
+ * the interfaces of VIPs without no_track.
  */
 function listImplicitlyTrackedLinks(group: FailoverGroup): TrackEffect[] {
   const links = membersOf(group).flatMap(({ node, configured }) => {
@@ -195,8 +212,8 @@ export const partialExample =
   'For example, if the check fails on the active node only, Keepalived keeps the VIPs there because the priorities of the other members have not changed, but Pacemaker moves them.';
 
 /**
- * Finds the weighted entries that only some members of a sync group have.
- * @param others the effects that apply to all members
+ * Finds the weighted track entries that only some instances of a sync group have.
+ * @param others the track entries that apply to all instances
  */
 function findEntriesOfSomeMembers(
   group: FailoverGroup,
@@ -206,8 +223,8 @@ function findEntriesOfSomeMembers(
   const members = groupedBy(membersOf(group), ({ node }) => node);
   const effectKey = (effect: TrackEffect) => `${objectOnNodeKey(effect)} ${effect.weight} ${effect.reverse}`;
   const counts = groupedBy([...own, ...others], effectKey);
-  // An object that is also tracked with weight 0 moves all members when it fails, so its weighted entries do not
-  // matter.
+  // If a script or interface is also tracked with weight 0, its failure moves the whole sync group. Its weighted track
+  // entries then do not matter.
   const hard = new Set([...own, ...others].filter(({ weight }) => weight === 0).map(objectOnNodeKey));
   const partial = own.filter((effect) => {
     const alike = counts.get(effectKey(effect))?.length ?? 0;
@@ -217,8 +234,8 @@ function findEntriesOfSomeMembers(
 }
 
 /**
- * The tracking entry of an instance or sync group for one object. Up to Keepalived 1.4, an entry can consist of several
- * lines.
+ * How an instance or sync group tracks one script, interface, file, process or BFD session. Up to Keepalived 1.4,
+ * several lines that name the same one are combined.
  */
 type ObjectEntry = Omit<TrackEntry, 'from'> & {
   readonly kind: TrackedKind;
@@ -228,8 +245,8 @@ type ObjectEntry = Omit<TrackEntry, 'from'> & {
 function listTrackEntries(source: TrackLists): ObjectEntry[] {
   const mergeEntriesByName = (kind: TrackedKind, entries: readonly TrackEntry[]) =>
     [...groupedBy(entries, ({ name }) => name).values()].map((same): ObjectEntry => {
-      // The weights of several lines for one object add up. Their signs are ignored, because only the difference
-      // between up and down matters.
+      // If several lines track the same script or interface, their weights add up. The signs are ignored, because only
+      // the priority difference between up and down matters.
       const [first, ...others] = same;
       const isHard = same.some(({ weight }) => weight === 0);
       const more = others.reduce((sum, { weight }) => sum + Math.abs(weight), 0);
@@ -247,8 +264,8 @@ function listTrackEntries(source: TrackLists): ObjectEntry[] {
 }
 
 /**
- * Merges the effects of an object that several members of a group track on the same node. If any member tracks it with
- * weight 0, the merged effect has weight 0.
+ * Merges the track entries with which several instances of a sync group track the same thing on the same node. If any
+ * of them has weight 0, the merged entry has weight 0.
  */
 function mergeDuplicateEffects(effects: readonly TrackEffect[]): TrackEffect[] {
   return [...groupedBy(effects, objectOnNodeKey).values()].map((same) => ({
@@ -257,14 +274,14 @@ function mergeDuplicateEffects(effects: readonly TrackEffect[]): TrackEffect[] {
   }));
 }
 
-/** Returns a key that identifies the tracked object on its node. */
+/** Returns a key that identifies a tracked script, interface, file, process or BFD session on one node. */
 function objectOnNodeKey({ kind, node, name }: TrackEffect): string {
   return `${kind} ${node} ${name}`;
 }
 
 /**
- * Returns the key of the check that monitors the object of an effect. A file needs a separate check for each weight,
- * because its agent multiplies the value by the weight.
+ * Returns the key of the check that serves a track entry. A tracked file needs a separate check for each weight,
+ * because the agent multiplies the file's value by the weight.
  */
 export function checkKeyOf({ kind, name, weight, reverse }: TrackEffect): string {
   return kind === 'file' ? JSON.stringify([name, weight, reverse]) : name;
@@ -275,8 +292,8 @@ export function listConfiguredNodes({ source }: MovingGroup): ReadonlySet<string
 }
 
 /**
- * Decides which location rules the effects of one object need: a single rule if the effect is the same on all nodes, or
- * else one rule per node.
+ * Decides how many location rules a tracked script, interface or similar needs. One rule is enough if all nodes track
+ * it with the same weight and `reverse` setting. Otherwise each node gets its own rule.
  */
 export function splitRulesByNode(
   nodes: ReadonlySet<string>,
@@ -292,8 +309,8 @@ export function splitRulesByNode(
 }
 
 /**
- * Converts a Keepalived weight to a score, and returns the state of the tracked object in which the score applies.
- * While the state is unknown, the weight has no effect.
+ * Converts the weight of a track entry to a location score, and returns whether the score applies while the check is up
+ * or down. While the check has no result, the weight has no effect.
  */
 export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'weight' | 'reverse'>): {
   readonly score: LocationRule['score'];
@@ -308,13 +325,13 @@ export function convertWeightToScore({ weight, reverse }: Pick<TrackEffect, 'wei
 export function computeWeightRange(effects: readonly TrackEffect[], node: string) {
   const sum = {
     /**
-     * The part of the change that is constant. It comes from BFD sessions that are always down, and from the instance's
-     * own interface, which must be up.
+     * The part of the priority change that never varies. It comes from the weights of BFD sessions that are always
+     * down, and of the instance's interface, which must be up.
      */
     constant: 0,
     lowest: 0,
     highest: 0,
-    /** The sum of the absolute values of all changes that can vary. */
+    /** The sum of the absolute values of all weights that apply only some of the time. */
     reach: 0,
   };
   for (const effect of effects) {

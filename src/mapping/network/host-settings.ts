@@ -17,22 +17,30 @@ import { createOptionalStartOrder } from '../ordering.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { joinArgumentsPerNode } from '../script-arguments.ts';
 
-/** An instance setting that a cloned agent applies on each node, whether or not the node holds the VIPs. */
+/**
+ * A vrrp_instance setting (no_accept or promote_secondaries) that a clone applies on each node, whether or not the node
+ * holds the VIPs.
+ */
 interface HostSetting {
-  /** The name that the rule, the agent and the resource share. */
+  /** The name that is used for the translation rule, the resource agent and the resource. */
   readonly name: 'no-accept' | 'promote-secondaries';
   /** The name of the agent parameter that lists the affected VIPs or interfaces of all instances. */
   readonly parameter: string;
   readonly does: string;
-  /** Returns the line that turns the setting on for this instance, if there is one. */
+  /**
+   * Returns the keepalived.conf line that enables no_accept or promote_secondaries for this instance, if there is one.
+   */
   findLine(instance: VrrpInstance, group: MovingGroup): BoundDirective | undefined;
-  /** Returns the VIPs or interfaces that this instance adds to the agent's parameter. */
+  /**
+   * Returns the VIPs (for no_accept) or interfaces (for promote_secondaries) of this instance that the agent must
+   * handle.
+   */
   listValues(instance: VrrpInstance, group: MovingGroup, node: string): readonly string[];
 }
 
 /**
- * Creates the clone for a host setting, bans it from nodes that do not need it, and makes the groups stop
- * before it. Returns undefined if no instance has the setting.
+ * Creates the clone that applies no_accept or promote_secondaries. The clone runs only on nodes that need the setting,
+ * and stops after the resource groups. Returns undefined if no instance has the setting.
  */
 function buildHostSettingClone(setting: HostSetting, { cluster, ids, groups }: RuleContext) {
   const { name, parameter, does } = setting;
@@ -155,7 +163,8 @@ function assignStrictModeOutcomes(
       `${adverts}. No VIP is affected, because each instance in strict mode is the address owner or has accept. The host answered on the VIPs, and it does the same in the cluster.`,
     );
   const followed = new Set(groups.flatMap(({ source }) => configuredIn(source)));
-  // If some VIP is in no resource group, the line keeps its default outcome, which explains that case.
+  // If an affected instance has no resource group, the vrrp_strict or strict_mode line gets its default outcome, whose
+  // text explains that case.
   if (id === undefined || !dropping.every((instance) => followed.has(instance))) return [];
   return assignOutcome(
     [line],
@@ -174,8 +183,8 @@ const promotion: HostSetting = {
   does: 'keeps the sysctl promote_secondaries of the interfaces at 1',
   findLine: (instance, group) => {
     const { value, from } = instance.promotesSecondaries;
-    // This early return saves time, because most instances lack the line and a group can have a thousand
-    // instances.
+    // This early return saves time, because most instances have no promote_secondaries line and a sync group can have a
+    // thousand instances.
     if (from === undefined) return undefined;
     return value || findVipsLeavingVirtualInterface(instance, group).length > 0 ? from : undefined;
   },
@@ -189,9 +198,9 @@ const promotion: HostSetting = {
 };
 
 /**
- * Finds the VIPs of an instance that move from a virtual interface to its base interface. Keepalived 2.2.7
- * sets promote_secondaries on virtual interfaces automatically. That was observed for a macvlan and not
- * tested for an ipvlan.
+ * Finds the VIPs of an instance that the migration moves from a macvlan or ipvlan interface to the underlying
+ * interface. Keepalived 2.2.7 automatically sets promote_secondaries on the interfaces that it creates (observed for
+ * macvlan, not tested for ipvlan).
  */
 function findVipsLeavingVirtualInterface({ addresses }: VrrpInstance, group: MovingGroup): MovingAddress[] {
   return group.addresses.filter(

@@ -26,8 +26,8 @@ import {
 } from './virtual-routing.ts';
 
 /**
- * A static entry as a section of a systemd.network file (version 252), with the options that systemd-networkd
- * cannot express.
+ * A static address, route or rule as a section of a systemd.network file (systemd 252). It also lists the options that
+ * systemd-networkd cannot express.
  */
 type NetworkdSection = ReturnType<typeof buildNetworkdSection>;
 
@@ -86,7 +86,8 @@ function buildAddressSection(entry: VirtualAddress, device: string): NetworkdSec
 function buildRouteSection(route: Route): NetworkdSection {
   const { type, destination, gateway, table, metrics, sourceSelector, preferredSource } = route;
   const { mtu, advmss, reordering, cwnd, ssthresh, congctl, rtt, rttvar, hoplimit, window } = metrics;
-  // These route types have no next hop and therefore no interface.
+  // Routes of these types discard or reject packets, or end the lookup in a table, so they have no next hop and no
+  // interface.
   const isRefusal = ['blackhole', 'unreachable', 'prohibit', 'throw'].includes(type);
   const device = isRefusal ? undefined : route.device;
   const everything = destination.family === 'ipv6' ? '::/0' : '0.0.0.0/0';
@@ -160,7 +161,8 @@ function buildRuleSection(rule: RoutingRule): NetworkdSection {
     [action.kind]: action.kind !== 'table' && !isRefusal,
     realms: rule.realms,
     tun_id: rule.tunnelId,
-    // The protocol records which program created the rule, and networkd always sets its own value.
+    // The `protocol` option of a policy rule records which program created the rule. systemd-networkd always sets its
+    // own value.
     protocol: protocol !== ownProtocol && protocol,
     [`tos ${tos} by its name`]: typeof tos === 'string',
     [`suppress_ifgroup ${suppressGroup} by its name`]: typeof suppressGroup === 'string',
@@ -172,11 +174,17 @@ function formatRange(range: NumberRange | undefined): string | undefined {
   return range && [...new Set([range.low, range.high])].join('-');
 }
 
-/** The script and its unit are installed at paths that neither the package manager nor Keepalived uses. */
+/**
+ * The script that adds the static addresses, routes and rules, and its systemd unit. Neither the package manager nor
+ * Keepalived uses these paths.
+ */
 const staticScriptPath = '/usr/local/sbin/kp2pcm-static-network';
 const staticUnitPath = '/etc/systemd/system/kp2pcm-static-network.service';
 
-/** The directory for the generated systemd-networkd settings, which the administrator copies from there. */
+/**
+ * The directory in which the generated systemd-networkd drop-ins are installed. The administrator copies them from
+ * there to /etc/systemd/network.
+ */
 const networkdDirectory = '/usr/local/share/kp2pcm/networkd';
 
 export const staticEntries: Rule = {
@@ -246,8 +254,8 @@ type StaticEntries = Pick<NodeConfiguration, 'staticAddresses' | 'staticRoutes' 
 type StaticCommand = ReturnType<typeof buildStaticCommands>[number];
 
 /**
- * Returns, for each static entry in Keepalived's order, the `ip` arguments that add and delete it and its
- * systemd-networkd section.
+ * Translates each static address, route and rule, in the order in which Keepalived adds them. Each result has the `ip`
+ * arguments for adding and deleting it, and the equivalent systemd-networkd section.
  */
 function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globals }: StaticEntries) {
   return [
@@ -257,7 +265,7 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
         const { address, prefixLength, peer, unusual, device = globals.defaultInterface.value } = entry;
         const own = formatAddress(address);
         const which = [
-          // The peer is also needed to delete the address, because the kernel identifies such an IPv4 address
+          // The delete command also names the peer address, because the kernel identifies a point-to-point IPv4 address
           // by its peer.
           ...(peer ? [own, 'peer', `${formatAddress(peer)}/${prefixLength}`] : [`${own}/${prefixLength}`]),
           ...['dev', device],
@@ -300,8 +308,8 @@ function buildStaticCommands({ staticAddresses, staticRoutes, staticRules, globa
 }
 
 /**
- * Generates the shell script that adds and removes the static entries of a node. Returns undefined if the
- * node has none.
+ * Generates the shell script that adds and removes the static addresses, routes and rules of a node. Returns undefined
+ * if the node has none.
  */
 export function generateStaticScript(entries: StaticEntries): string | undefined {
   const commands = buildStaticCommands(entries);
@@ -334,15 +342,16 @@ exit 0
 }
 
 /**
- * Generates one systemd-networkd drop-in per interface for the static entries. Entries without an interface
- * go into the first file.
+ * Generates one systemd-networkd drop-in per interface for the static addresses, routes and rules. Routes and rules
+ * without an interface go into the first drop-in.
  */
 export function generateNetworkdFiles(entries: StaticEntries) {
   const commands = buildStaticCommands(entries);
   const [first = 'any'] = commands.flatMap(({ networkd }) => networkd.interface ?? []);
   const byLink = groupedBy(commands, ({ networkd }) => networkd.interface ?? first);
   /**
-   * True if networkd cannot express some of these entries, so that the systemd unit must still manage them.
+   * True if systemd-networkd cannot express some of these static addresses, routes or rules.
+   * kp2pcm-static-network.service must then still manage those.
    */
   const needsUnit = (some: readonly StaticCommand[]) =>
     some.some(({ networkd }) => networkd.unsupported.length > 0);
@@ -356,9 +365,11 @@ export function generateNetworkdFiles(entries: StaticEntries) {
 }
 
 /**
- * Returns the instructions at the top of a networkd drop-in. Each entry must be managed either by networkd or
- * by the unit, because networkd 252 fails if an address already exists. Stopping the unit removes all its
- * entries, so the administrator stops it first and later starts it with only the remaining entries.
+ * Returns the comment at the top of a systemd-networkd drop-in, which explains how to switch from
+ * kp2pcm-static-network.service to networkd.
+ * The two must not manage the same address, because networkd 252 fails if an address already exists. Stopping the
+ * service removes everything that it added, so the administrator stops it first and restarts it with only what networkd
+ * cannot manage.
  */
 function formatNetworkdHeader(link: string, isAll: boolean): string {
   const unit = staticUnitPath.split('/').at(-1);
@@ -386,7 +397,7 @@ function formatNetworkdSection({ add, networkd: { title, lines, unsupported } }:
   return `# NOT SUPPORTED by networkd, needs the unit: ${command}\n# systemd.network(5) cannot express: ${replaceControlCharacters(unsupported.join(', '))}`;
 }
 
-/** The systemd unit that runs the script for the static entries at boot, before the cluster starts. */
+/** The systemd unit that adds the static addresses, routes and rules at boot, before the cluster starts. */
 const staticUnit = `[Unit]
 Description=Static addresses, routes and rules that Keepalived kept
 Wants=network-online.target

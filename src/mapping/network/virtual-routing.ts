@@ -64,8 +64,8 @@ function buildRouteOptions(route: Route): IpOptions {
     reordering: buildMetricArguments(metrics.reordering),
     cwnd: buildMetricArguments(metrics.cwnd),
     ssthresh: buildMetricArguments(metrics.ssthresh),
-    // Without a unit, `ip` reads rtt in eighths and rttvar in quarters of a millisecond, as the kernel stores
-    // them. With a unit, `ip` would round up.
+    // `ip` reads a plain rtt number in eighths of a millisecond, and rttvar in quarters, as the kernel stores them. The
+    // suffix `ms` is avoided, because `ip` would then round up.
     rtt: buildMetricArguments(metrics.rtt, 8),
     rttvar: buildMetricArguments(metrics.rttvar, 4),
     // `ip` always locks rto_min. An unlocked rto_min is left out, because the kernel ignores it.
@@ -128,13 +128,12 @@ export function toRouteParameters(route: Route): Record<string, string> {
 }
 
 /**
- * Converts a route to the parameters of ocf:heartbeat:Route. Returns undefined if that agent would not create
- * the same route as Keepalived.
- *
- * The agent runs `ip route add DESTINATION dev D via G src S table T`. Without a gateway, that gives the
- * route a different scope. It fails for a default route if the host already has one, whereas Keepalived puts
- * its route in front (measured with resource-agents 4.12 and Keepalived 2.2.7). The agent also passes its
- * parameters through the shell unquoted.
+ * Converts a route to the parameters of ocf:heartbeat:Route, which runs `ip route add DESTINATION dev D via G src S
+ * table T`. Returns undefined if that would not create the same route as Keepalived:
+ * - Without a gateway, the route would get a different scope.
+ * - Adding a default route fails if the host already has one, whereas Keepalived puts its route in front (measured with
+ * resource-agents 4.12 and Keepalived 2.2.7).
+ * - Special characters are unsafe, because the agent passes its parameters to the shell unquoted.
  */
 function toHeartbeatRouteParameters(route: Route): Record<string, string> | undefined {
   const { destination = '', options: _, table = '254', family, ...others } = toRouteParameters(route);
@@ -246,8 +245,8 @@ function buildMetricArguments(
 }
 
 /**
- * The tunnel flag bits for which `ip` has keywords. Keepalived passes its `flags` number unchanged, and the
- * kernel reads the bytes in reverse order, so `flags 1024` sets `key` (measured with 2.2.7). Other bits have
+ * Maps the tunnel flags of `ip route … encap` to their bits in Keepalived's numeric `flags` option. For example, `flags
+ * 1024` sets `key` (measured with 2.2.7), because the kernel reads the number with its bytes swapped. Other bits have
  * no effect on the route.
  */
 const tunnelFlags = { csum: 0x100, key: 0x400, seq: 0x800 };
@@ -270,7 +269,7 @@ function buildEncapsulationArguments(encapsulation: Encapsulation | undefined): 
 
 /** The parts of the translation that differ between virtual_routes and virtual_rules. */
 interface Routing<Entry> {
-  /** The kind of entry, which also determines the block name: virtual_routes or virtual_rules. */
+  /** Selects between virtual_routes and virtual_rules. */
   readonly kind: 'route' | 'rule';
   readonly ownAgent: string;
   readonly sentence: string;
@@ -278,8 +277,8 @@ interface Routing<Entry> {
   readonly after: string;
   entriesOf(instance: VrrpInstance): readonly Entry[];
   /**
-   * Returns the agent parameters for an entry. The kernel treats entries with equal parameters as the same
-   * entry.
+   * Returns the agent parameters for a route or policy rule. If two of them have equal parameters, the kernel treats
+   * them as the same.
    */
   parametersOf(entry: Entry): Record<string, string>;
   describeEntry(entry: Entry): {
@@ -345,7 +344,7 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
 ): Contribution {
   const all = new Set(membersOf(source).map(({ node }) => node));
   const entries = source.instances
-    // The members are sorted by node, so that resource ids do not depend on the order of the input files.
+    // The nodes are sorted by name, so that resource ids do not depend on the order of the input files.
     .flatMap(({ members }) => [...members].sort((one, other) => (one.node < other.node ? -1 : 1)))
     .flatMap(({ node, configured }) => entriesOf(configured).map((entry) => ({ node, entry })));
   const distinct = groupedBy(entries, ({ entry }) => JSON.stringify(parametersOf(entry)));
@@ -364,8 +363,8 @@ function buildRoutingMembers<Entry extends Route | RoutingRule>(
       attributes: isPlain
         ? plain
         : { ...parametersOf(first), ...(!isEverywhere && { nodes: nodes.join(' ') }) },
-      // A route or rule that cannot be added or removed must not move or block the VIPs. Only a tracked entry
-      // is added again after somebody has deleted it.
+      // A route or rule that cannot be added or removed must not move or block the VIPs. If somebody deletes it,
+      // Pacemaker adds it again only if Keepalived tracked it.
       operations: createFailureIgnoringOperations('10s', tracked),
       // The VIPs stay on their node, no matter how often the route or rule is deleted.
       meta: { 'migration-threshold': '0' },

@@ -37,15 +37,16 @@ export const vmac: Rule = {
       })),
       outcomes: [
         ...assignKeptVmacOutcomes(context),
-        // The rule `virtual-address` handles use_vmac on a single VIP, and use_ipvlan keeps its default
-        // outcome.
+        // Only the use_vmac and use_vmac_addr lines of an instance get an outcome here. A VIP line with use_vmac gets
+        // its outcome with the VIP, and use_ipvlan gets its default outcome.
         ...attachOutcome(
           left.flatMap(({ line, keyword }) => (/^use_vmac(?:_addr)?$/.test(keyword) ? line : [])),
           defaultOutcomeOf(['vrrp_instance', 'use_vmac']),
         ),
       ],
       manualSteps: createMacChangeSteps(left.filter(({ keyword }) => keyword !== 'use_ipvlan')),
-      // Each keyword is reported once per group, because all nodes usually have the same lines.
+      // A dropped use_vmac or use_ipvlan is reported only once per resource group, because all nodes usually have the
+      // same lines.
       diagnostics: [...distinct.values()].map(([{ line, keyword, group }]) => {
         const at = line.directive.span;
         return keyword === 'use_vmac' && options.vmac !== 'macvlan'
@@ -103,8 +104,8 @@ function buildVmac({ id, instance, mac, interfaces, bases, families }: MovingVma
 }
 
 /**
- * Assigns outcomes to the lines about virtual MAC interfaces that the cluster keeps, including related
- * settings in global_defs.
+ * Assigns outcomes to use_vmac and its related settings, including those in global_defs, if the cluster keeps the
+ * virtual MAC interface.
  */
 function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[] {
   const keeping = groups.filter(({ vmacs }) => vmacs.length > 0);
@@ -148,7 +149,7 @@ function assignKeptVmacOutcomes({ cluster, groups }: RuleContext): RuleOutcome[]
 
 type DroppedInterfaceLine = ReturnType<typeof findDroppedInterfaceLines>[number];
 
-/** Finds the lines that make Keepalived create an interface that the cluster does not keep. */
+/** Finds the use_vmac, use_vmac_addr and use_ipvlan settings whose interface no longer exists after the migration. */
 function findDroppedInterfaceLines(group: MovingGroup) {
   const leaving = new Set(group.addresses.flatMap(({ address, leaves }) => (leaves ? [address] : [])));
   return group.source.instances

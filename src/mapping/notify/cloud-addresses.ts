@@ -10,7 +10,7 @@ import type { NotifyOwner } from '../model/notify-owners.ts';
 /** A cloud CLI call that moves an address or a route, and the resource agent that can replace the call. */
 interface CloudCall {
   readonly call: RegExp;
-  /** The name of the agent. Absent if resource-agents 4.16 has no agent for the call. */
+  /** The resource agent that can replace this cloud CLI call. Absent if resource-agents 4.16 has none. */
   readonly agent?: string;
   /**
    * Maps each required parameter of the agent to the CLI option that holds its value, or to '' if no option
@@ -19,7 +19,7 @@ interface CloudCall {
   readonly parameters?: Readonly<Record<string, string>>;
   /** Additional agent parameters with constant values, written as YAML. */
   readonly fixed?: string;
-  /** An extra sentence that is appended to the workaround. */
+  /** An extra sentence for the manual step that explains how to replace this cloud CLI call. */
   readonly remark?: string;
 }
 
@@ -41,7 +41,7 @@ const calls: readonly CloudCall[] = [
     call: /\bec2 (?:create|replace|delete)-route\b/,
     agent: 'aws-vpc-move-ip',
     parameters: { ip: '', routing_table: '--route-table-id', interface: '' },
-    // Without monapi, the monitor operation checks only the local interface and does not query AWS.
+    // Without monapi, the monitor operation of aws-vpc-move-ip checks only the local interface and does not query AWS.
     fixed: 'monapi: true',
   },
   {
@@ -134,8 +134,8 @@ function describeCloudWorkaround(
 }
 
 /**
- * Returns the value of an option in the command, or an ellipsis if the value is missing or is not a plain
- * word.
+ * Returns the value of a command line option in a notify command. Returns `…` as a placeholder if the value is missing
+ * or has special characters.
  */
 function findOptionValue({ argv }: NotifyScript, option: string): string {
   const words = argv.flatMap((word) => word.split(/[\s=]+/));

@@ -27,8 +27,8 @@ import { joinArguments } from '../script-arguments.ts';
 type MailRecipient = ReturnType<typeof recipientsOf>[number];
 
 /**
- * Returns the global lines that configure the mail of a node, including each recipient line and the lines with the
- * `further` keywords.
+ * Returns the mail settings in a node's global_defs, including each line of notification_email. Lines with the keywords
+ * in `further` are included too.
  */
 function findMailLines(sender: NodeConfiguration, ...further: readonly string[]): BoundDirective[] {
   const keywords = ['notification_email', ...settings.map(({ keyword }) => keyword), ...further];
@@ -36,7 +36,8 @@ function findMailLines(sender: NodeConfiguration, ...further: readonly string[])
 }
 
 /**
- * Returns the mail recipients of a node. Each has its source line and, if the alert cannot use the address, the reason.
+ * Returns the notification_email recipients of a node, each with its source line. `problem` is set if the Pacemaker
+ * mail alert cannot use the address.
  */
 function recipientsOf(sender: NodeConfiguration) {
   const entries = findGlobalLines(sender, 'notification_email').flatMap(({ children }) =>
@@ -48,8 +49,8 @@ function recipientsOf(sender: NodeConfiguration) {
 }
 
 /**
- * Maps each mail keyword to an option of the alert, and gives the number of arguments that the option takes from the
- * line.
+ * Maps each Keepalived mail keyword to an option of the Pacemaker mail alert. `count` is the number of the keyword's
+ * arguments that the option takes.
  */
 const settings = [
   { keyword: 'notification_email_from', option: 'sender', count: 1 },
@@ -64,7 +65,10 @@ function readLastSetting(sender: NodeConfiguration, keyword: string, count: numb
   return line ? (count === 0 ? ['true'] : argumentsOf(line).slice(0, count)) : [];
 }
 
-/** The mail settings of all nodes, merged into one alert. It has common values, and overrides for nodes that differ. */
+/**
+ * The mail settings of all nodes, merged for one Pacemaker alert. They consist of common values and of overrides for
+ * nodes that differ.
+ */
 type MailAcrossNodes = ReturnType<typeof mergeMailSettings>;
 
 function mergeMailSettings(
@@ -72,7 +76,7 @@ function mergeMailSettings(
   sending: readonly NodeConfiguration[],
   owners: readonly NotifyOwner[],
 ) {
-  // The alert can apply a per-node setting only if the real name of that node is known.
+  // The mail alert can apply a per-node setting only if kp2pcm knows the node's real host name.
   const named = new Set(nodes.filter((node) => node.named).map(({ name }) => name));
   const isNamed = ({ node }: NodeConfiguration) => named.has(node);
   const unnamed = sending.filter((sender) => !isNamed(sender));
@@ -81,7 +85,8 @@ function mergeMailSettings(
   const recipients = all.filter(({ problem }) => problem === undefined);
   const shaped = settings.map(({ keyword, option, count }) => {
     const wordsOf = (sender: NodeConfiguration) => readLastSetting(sender, keyword, count);
-    // A node whose name is assumed can only use the common settings, so the first such node provides them.
+    // If kp2pcm had to guess a node's name, that node cannot have per-node mail settings. The settings of the first
+    // such node therefore become the common ones.
     const first = unnamed[0] ?? sending[0];
     const usual = first ? wordsOf(first) : [];
     const differing = sending.filter((sender) => JSON.stringify(wordsOf(sender)) !== JSON.stringify(usual));
@@ -97,13 +102,16 @@ function mergeMailSettings(
     const [id] = readLastSetting(sender, 'router_id', 1);
     return id === undefined || id === sender.node || !isNamed(sender) ? [] : [sender.node, id];
   });
-  /** Returns the recipients that only other nodes have, and that must get no mail from this node. */
+  /**
+   * Returns the mail recipients that other nodes configure but this node does not. This node must not send mail to
+   * them.
+   */
   const findRecipientsOfOtherNodes = (sender: NodeConfiguration) => {
     const written = new Set(recipientsOf(sender).map(({ address }) => address));
     return recipients.map(({ address }) => address).filter((address) => !written.has(address));
   };
-  // This list has three words (node, type and name) for each instance or sync group whose mail is turned off on one
-  // node but on elsewhere.
+  // Lists the instances and sync groups that have smtp_alert off on one node but on elsewhere. Each takes three words:
+  // the node, INSTANCE or GROUP, and the name.
   const silent = configurations
     .filter(isNamed)
     .flatMap(({ node }) =>
@@ -114,9 +122,9 @@ function mergeMailSettings(
       ),
     );
   return {
-    /** The usable recipients of all nodes, without duplicates. */
+    /** The recipients of all nodes that the mail alert can use, without duplicates. */
     recipients,
-    /** The recipients whose addresses the alert cannot use. */
+    /** The recipients whose addresses the Pacemaker mail alert cannot use. */
     unwritable: all.filter(({ problem }) => problem !== undefined),
     options: {
       ...Object.assign({}, ...shaped.map(({ options }) => options)),
@@ -130,7 +138,7 @@ function mergeMailSettings(
       ),
       silent: joinArguments(silent),
     } as Record<string, string>,
-    /** The lines that the alert cannot apply, because they belong to a node whose name is assumed. */
+    /** The per-node mail settings that are lost, because kp2pcm had to guess the name of their node. */
     lost: [
       ...shaped.flatMap(({ lost }) => lost),
       ...unnamed.flatMap((sender) => findGlobalLines(sender, 'router_id')),
@@ -142,9 +150,10 @@ function mergeMailSettings(
 }
 
 /**
- * Returns why the alert cannot use a mail address, or undefined if it can. pcs 0.11.5 fails on an apostrophe, and
- * Pacemaker's tools change some other characters (see isCarried). They preserve a form like `Ops <ops@example.com>`,
- * but the alert passes each recipient to the mail server as a plain address.
+ * Returns why the Pacemaker mail alert cannot use a recipient address, or undefined if the address is usable.
+ * - pcs 0.11.5 fails on an apostrophe.
+ * - Pacemaker's tools change some other characters (see isStoredUnchangedInCib).
+ * - A form like `Ops <ops@example.com>` is stored correctly, but the mail server expects a plain address.
  */
 function findRecipientProblem(address: string): string | undefined {
   if (/^[\w.!#$%&*+/=?^{|}~@-]+$/.test(address)) return undefined;
@@ -168,11 +177,12 @@ export const mail: Rule<PlacementContext> = {
     'smtp_alert becomes an alert that sends the mail; without smtp_alert the mail settings are not needed',
   apply(context) {
     const { cluster, groups } = context;
-    // Without a recipient Keepalived sends no mail either.
+    // Keepalived sends mail only if smtp_alert is on and notification_email has a recipient.
     const isSendingMail = (configuration: NodeConfiguration) =>
       listOwnersWithSmtpAlert(configuration).length > 0 && recipientsOf(configuration).length > 0;
     const sending = cluster.configurations.filter(isSendingMail);
-    // The alert recognises a failover by the start and stop of the VIPs, so it can only report groups that have VIPs.
+    // The mail alert detects a failover by the start and stop of VIP resources, so resource groups without VIPs are
+    // left out.
     const owners = groups
       .filter(({ addresses }) => addresses.length > 0)
       .flatMap(listNotifyOwners)
@@ -205,8 +215,8 @@ function buildAlert(
   { recipients, options: ofNodes }: MailAcrossNodes,
 ): Alert {
   const options = {
-    // Each instance or sync group has four words: the VIP resource that stops last, the one that starts last, its type
-    // and its name.
+    // The option `watch` has four words per instance or sync group: the VIP resource that stops last, the VIP resource
+    // that starts last, INSTANCE or GROUP, and the name.
     watch: joinArguments(
       owners.flatMap(({ group: { addresses }, type, name: owner }) => [
         addresses[0]?.id ?? '',
@@ -346,7 +356,7 @@ function chooseMailSettingOutcome(
   };
 }
 
-/** Marks the mail settings of a node as not needed, because none of its instances sends mail. */
+/** Marks the mail settings of a node as not needed. Used for a node on which no instance sends mail. */
 function assignUnusedMailOutcomes(configuration: NodeConfiguration): RuleOutcome[] {
   const checks = configuration.directives.some(({ keywords }) => keywords[0] === 'virtual_server');
   const rest = checks

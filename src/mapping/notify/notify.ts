@@ -190,7 +190,7 @@ export const notifyFifo: Rule = {
   apply(context) {
     const { configurations } = context.cluster;
     const fifos = configurations.flatMap(listConfiguredFifos);
-    // Nodes that configure a FIFO in the same way share one agent.
+    // Nodes that configure a notify FIFO in the same way share one ocf:kp2pcm:fifo resource.
     const variants = groupedBy(fifos, ({ attributes }) => JSON.stringify(attributes));
     return [
       ...[...variants.values()].map((variant) => buildFifo(variant, context)),
@@ -235,7 +235,8 @@ function buildFifo(
   const why = `creates the FIFO ${path}${hasReader ? ' and starts its reader' : ''}`;
   const origin = createOrigin(fifoRuleName, 'equivalent', why, lines);
   const agent = createPrimitive({ id, agent: 'ocf:kp2pcm:fifo', attributes, origin });
-  // A node whose configuration file was not given also runs the agent.
+  // A node whose keepalived.conf was not given is assumed to have the same notify FIFO, so the FIFO resource runs there
+  // too.
   const unknown = cluster.nodes.filter(({ file }) => file === undefined).map((node) => node.name);
   const having = [...unknown, ...variant.map(({ configuration }) => configuration.node)];
   const reason = hasReader

@@ -6,8 +6,9 @@ import type { AskedService, SettledServices } from '../model/settled-services.ts
 import { createOptionalStartOrder } from '../ordering.ts';
 
 /**
- * Returns the rule words and ordering constraints that let a group's notify agent derive FAULT and the priority from
- * the cloned services that replace the group's checks.
+ * Tells ocf:kp2pcm:notify about the cloned services that replace a resource group's checks, so that it can still derive
+ * FAULT and the priority. Returns additions to the agent's parameter `rules`, and constraints that start the agent
+ * after those services.
  * @param notifier the resource ID of the cloned notify agent
  */
 export function buildServiceRulesForNotify(
@@ -27,7 +28,10 @@ export function buildServiceRulesForNotify(
   };
 }
 
-/** A positive weight raises the priority while the service runs. A negative weight lowers it while the service is down. */
+/**
+ * Converts a check's weight to the service state in which it applies, and a score. A positive weight raises the
+ * priority while the service runs. A negative weight lowers the priority while the service is down.
+ */
 function toServiceStateAndScore({ score, effects }: AskedService): [state: string, score: string] {
   const raises = score !== 'INFINITY' && effects.every(({ weight }) => weight > 0);
   return raises ? ['started', `${score}`] : ['stopped', `-${score}`];

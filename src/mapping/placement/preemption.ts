@@ -72,9 +72,9 @@ function reportFailbackAtStart({ configured, node }: MemberOf<VrrpInstance>): Di
 }
 
 /**
- * Computes a stickiness that exceeds every difference between the scores of two nodes, including weights. The
- * sum over all members of the group must stay below 1000000, which means INFINITY and would block `pcs
- * resource move` (measured).
+ * Computes a resource-stickiness that exceeds every score difference between two nodes, including tracking weights.
+ * Pacemaker adds up the stickiness of all members of a resource group. That sum must stay below INFINITY (1000000),
+ * which would block `pcs resource move` (measured).
  */
 function computeStickiness(group: MovingGroup): number {
   const { effects } = trackingOf(group.source);
@@ -173,8 +173,8 @@ export const preemptDelay: Rule<PlacementContext> = {
 };
 
 /**
- * Creates the agents and the location rule that implement preempt_delay. Nodes share an agent if they have
- * the same delay and the same FAULT conditions.
+ * Creates the ocf:kp2pcm:preempt-delay resources and the location rule that implement preempt_delay. Nodes share a
+ * resource if they have the same delay and the same FAULT conditions.
  */
 function buildDelayResources(group: MovingGroup, waits: Waits, context: PlacementContext): Contribution[] {
   const { id, source } = group;
@@ -216,8 +216,8 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
       cluster,
       (node) => `${node} has a different delay for ${id}, or none`,
     );
-    // When a node leaves, the group stops before the agent, so that the node attribute of an active node is
-    // not left behind.
+    // When a node leaves the cluster, the resource group stops before the preempt-delay resource. Otherwise that
+    // resource would leave its node attribute set as if the node were still active.
     const leaving = { ...agent.origin, why: `${id} stops before ${agent.id} does` };
     return { ...onNodes, orders: [createOptionalStartOrder(`${agent.id}-clone`, id, leaving)] };
   });
@@ -227,8 +227,8 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
     resource: id,
     score: computeBaseScores(group).waiting,
     attribute,
-    // A node that has just joined has no attribute yet. It counts as waiting until the agent has started on
-    // it.
+    // A node that has just joined does not have the node attribute for preempt_delay yet. With `ne 0`, the node counts
+    // as waiting until the preempt-delay resource sets the attribute.
     operation: 'ne',
     value: '0',
     origin: createOrigin(
@@ -242,8 +242,8 @@ function buildDelayResources(group: MovingGroup, waits: Waits, context: Placemen
 }
 
 /**
- * Returns the condition under which a location rule bans the node, as attribute, comparison and value. A ban
- * corresponds to FAULT, after which Keepalived restarts the delay (measured with 2.2.7).
+ * Returns the condition (node attribute, comparison and value) under which a location rule bans the node. A ban
+ * corresponds to FAULT, after which Keepalived restarts preempt_delay (measured with 2.2.7).
  */
 function extractBanCondition(rule: Constraint, on: string): string[] {
   if (rule.kind !== 'rule' && rule.kind !== 'score-attribute') return [];
@@ -283,8 +283,8 @@ function listDelayDifferences(group: MovingGroup, waits: Waits, { services }: Ru
 }
 
 /**
- * Describes a manual failback. Before pcs 0.11, `pcs resource move` leaves a constraint behind, which `pcs
- * resource clear` removes.
+ * Returns the instructions for a manual failback. They include `pcs resource clear`, because before pcs 0.11, `pcs
+ * resource move` leaves a constraint behind.
  */
 function describeManualFailback(group: MovingGroup): string {
   const { id } = group;
