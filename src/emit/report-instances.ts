@@ -58,8 +58,8 @@ function formatPriority(member: PlanInstanceNode | undefined): string {
 }
 
 /**
- * Describes whether a group fails back. If several nodes share the highest score, it moves only when a check changes a
- * score.
+ * Describes whether a resource group fails back. If several nodes share the highest score, the group moves only when a
+ * check changes a score.
  */
 function describeFailback({ preempts, nodes }: PlanInstance, holders: readonly string[]): string[] {
   if (nodes.length < 2) return [];
@@ -104,8 +104,8 @@ export function describeScores({ instances }: Pick<Plan, 'instances'>): string {
 }
 
 /**
- * Lists the VIPs that are briefly down during a rollback, because no placeholder address keeps them up while Keepalived
- * starts.
+ * Lists the VIPs that are briefly down during a rollback: those that are link-local, on lo or on several interfaces.
+ * rollback.sh keeps the other VIPs up with a temporary copy while Keepalived starts.
  */
 export function listVipsDownDuringRollback(plan: Plan): string {
   const silent = contentsOf(plan).addresses.flatMap(({ address, byInterface }) =>
@@ -152,10 +152,13 @@ export function joinWithAnd(names: readonly string[]): string {
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** The maximum width of the drawing, and of the text in one box, in characters. */
+/** The maximum width of the ASCII drawing of the cluster, and of the text in the box of one node, in characters. */
 const pageColumns = 100;
 const boxColumns = 34;
-/** The drawing shows at most this many instances, to stay readable. The report lists all of them further down. */
+/**
+ * The ASCII drawing of the cluster shows at most this many instances, to stay readable. MIGRATION.md lists all of them
+ * further down.
+ */
 const drawnInstances = 8;
 const drawnAddresses = 6;
 
@@ -207,8 +210,8 @@ export function buildLegend(drawing: readonly string[]) {
 }
 
 /**
- * Returns the lines for one resource group in the box of one node. The active node shows the group's members. Other
- * nodes get blank lines instead, so that the boxes line up.
+ * Returns the lines that show one resource group in one node's box of the cluster drawing. The box of the active node
+ * lists the group's VIPs and services. Other boxes get blank lines instead, so that all boxes line up.
  */
 function drawGroup(instance: PlanInstance, node: string, plan: Plan): string[] {
   const inside = drawGroupMembers(instance, plan);
@@ -242,7 +245,7 @@ function listFencedNodes({
   return [...list.split(' '), ...map.split(';').map((entry) => entry.replace(/:.*/, ''))];
 }
 
-/** Draws boxes side by side. Each box is a list of its title, the caption below it, and its content lines. */
+/** Draws the boxes of several nodes side by side. Each box is given as `[title, caption below the box, ...content]`. */
 function drawRow(boxes: readonly (readonly string[])[], width: number): string[] {
   const joinBoxes = (draw: (box: readonly string[]) => string) => boxes.map(draw).join('  ').trimEnd();
   const edge = joinBoxes(() => `+${'-'.repeat(width + 2)}+`);

@@ -19,7 +19,10 @@ export function explainQuorum(
   return { partition: partition + (isLinked ? '' : difference), singleNodeStart };
 }
 
-/** @param comparison text that is appended to a sentence if Keepalived behaved the same way in a partition */
+/**
+ * Returns the sentences of MIGRATION.md about what no-quorum-policy does in a partition and when a single node starts.
+ * @param comparison text that is appended to a sentence if Keepalived behaved the same way in a partition
+ */
 function explainPolicy(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,
   nodeCount: number,
@@ -55,8 +58,8 @@ function explainPolicy(
 }
 
 /**
- * Returns the warning that all VIPs are down when most nodes are down, which Keepalived did not require. Returns '' if
- * a single node can still hold the VIPs.
+ * Returns a warning that the VIPs need a majority of the nodes to be up, whereas Keepalived needed only one node.
+ * Returns '' if a single node can still hold the VIPs.
  */
 export function describeMajorityRequirement(
   { quorumPolicy, fencing }: Pick<ClusterSettings, 'quorumPolicy' | 'fencing'>,

@@ -97,8 +97,8 @@ function describeCorosyncAddresses(nodes: Plan['nodes']): string {
 }
 
 /**
- * Returns the node that normally holds the most VIPs. The scripts should run there, so that they handle those VIPs
- * without SSH.
+ * Returns the node that normally holds the most VIPs. The administrator should run the migration scripts there, so that
+ * they handle those VIPs without SSH.
  */
 function chooseNodeForScripts(plan: Plan): string {
   const { nodes, instances } = plan;
@@ -112,8 +112,8 @@ function chooseNodeForScripts(plan: Plan): string {
 }
 
 /**
- * Lists the services that --manage-services would let Pacemaker run instead of notify scripts. Each entry has the ID of
- * the notify resource that the service would replace.
+ * Lists the services that notify scripts start today, and that Pacemaker would manage with --manage-services. Each
+ * service comes with the ID of the resource that runs those notify scripts.
  */
 function reportServiceOffers(plan: Plan) {
   const { primitives, primitive, notifiers } = contentsOf(plan);
@@ -123,7 +123,8 @@ function reportServiceOffers(plan: Plan) {
     nodes: configured.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const run = new Set(primitives.flatMap(({ agent }) => unitsOfAgent(agent)));
-  // A health check that is not replaced may depend on the service. In that case the notify scripts are kept too.
+  // --manage-services keeps the notify scripts of a group if the group also keeps a mandatory track script or tracked
+  // process, because that check may depend on the service that the notify scripts start.
   const offered = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
   const waiting = plan.constraints.flatMap((rule) =>
     rule.kind === 'rule' &&
@@ -144,8 +145,8 @@ export function emitReport(plan: Plan): Artefact {
     'MIGRATION.md',
     prepareStringsForDisplay(createExamplePathReplacer(plan), buildReportView(plan)),
   );
-  // An omitted section leaves extra blank lines. Collapsing them is safe, because line feeds in configuration values
-  // have already been escaped.
+  // An omitted section of MIGRATION.md leaves extra blank lines, which are collapsed here. That cannot change a quoted
+  // configuration value, because line feeds in values have already been escaped.
   return { name: 'MIGRATION.md', text: `${text.replace(/\n{3,}/g, '\n\n').trimEnd()}\n`, executable: false };
 }
 
@@ -272,8 +273,8 @@ function createExamplePathReplacer({ scripts = [] }: Plan): (text: string) => st
 }
 
 /**
- * Applies a text replacement to every string in a nested value, and escapes control characters. The escaping matters
- * because the report is also read in terminals.
+ * Applies a text replacement to every string in the data for MIGRATION.md, and escapes control characters, because the
+ * report is also read in terminals.
  */
 function prepareStringsForDisplay<T>(named: (text: string) => string, value: T): T {
   if (typeof value === 'string') return visibleLine(named(value)) as T;

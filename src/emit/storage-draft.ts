@@ -2,7 +2,10 @@ import type { ExportEntry, MountEntry } from '../keepalived/node-configuration.t
 import { type FoundStorage, isSamePath } from '../mapping/model/found-storage.ts';
 import { quoteYaml } from './escaped-text.ts';
 
-/** A service that `init` proposes: the name it should get, remarks for the user, and the lines below the name. */
+/**
+ * A disk or NFS service that `kp2pcm init` proposes for kp2pcm.yaml: its name, remarks for the user, and the YAML lines
+ * of its settings.
+ */
 export interface StorageProposal {
   readonly name: string;
   readonly remarks: readonly string[];
@@ -18,7 +21,7 @@ export function proposeStorage(instance: string, found: FoundStorage, hasServer:
   const follows = `follows: ${quoteYaml(instance)}`;
   const exportedDisk = found.disks.find((disk) => found.exports.some((entry) => isOnDisk(entry, disk)));
   const serverDisk = hasServer ? (exportedDisk ?? found.disks[0]) : undefined;
-  // The other disks come before the NFS server, so that they are mounted before it exports them.
+  // Disks that are separate services are listed before the NFS server, so that they are mounted before it exports them.
   const disks = found.disks
     .filter((disk) => disk !== serverDisk)
     .map((disk) => ({
@@ -100,7 +103,10 @@ function describeNewFsids(exports: readonly ExportEntry[]): string[] {
   );
 }
 
-/** Returns the YAML lines of the exports. A directory keeps its fsid, or gets an unused number if it has none. */
+/**
+ * Returns the NFS exports as lines for kp2pcm.yaml. A directory keeps its fsid, or gets an unused number if it has
+ * none.
+ */
 function describeExports(exports: readonly ExportEntry[]): string[] {
   const fsids = new Map<string, string>();
   for (const { directory, options } of exports) {
