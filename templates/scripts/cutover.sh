@@ -20,7 +20,6 @@ step_cutover() {
   if in_maintenance; then
     find_active_nodes
     stop_at_problems "The cutover needs each VIP on exactly one node. Nothing has been changed."
-    # them.
     if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
       die "$KEEPALIVED_UNIT does not run on any node. Find out what holds the VIPs. Nothing has been changed."
     elif [[ ! -s $WORK_DIR/backup/SHA256SUMS && ! -e $WORK_DIR/cutover-begun ]]; then
@@ -48,14 +47,14 @@ take_over_vips() { # "NODE-WITH-KEEPALIVED..."
     write_state_file cutover-begun
     distribute_state
   fi
-  # The slow commands run first, while Keepalived can still fail over.
+  # The groups are pinned and refreshed before Keepalived stops. That is slow, and Keepalived can still fail over.
   pin_groups "${moving_groups[@]}"
-  # Pacemaker forgets that it found the VIPs running. The pins keep it from probing them again.
+  # The refresh makes Pacemaker forget that it found the VIPs running. The pinning constraints prevent a new probe.
   for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
   wait_until_idle
   if [[ -n $1 ]]; then
     if declare -F detach_daemons >/dev/null; then detach_daemons; fi
-    # The unit is disabled first, because a reboot would otherwise start Keepalived beside Pacemaker.
+    # Keepalived is disabled before it is killed, because a reboot would otherwise start it beside Pacemaker.
     run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
     run on_nodes "${nodes[*]}" node_forbid_restart "$KEEPALIVED_UNIT"
     # Failover is not possible from here until maintenance mode ends. Keepalived must stop on all nodes at once, or the
@@ -72,8 +71,8 @@ take_over_vips() { # "NODE-WITH-KEEPALIVED..."
   run_functions "${hooks[when_managed]}"
 }
 
-# Pins each group to its active node and disables probes for it. Pacemaker then starts the VIPs although they are up,
-# which the agents accept. This matters because Pacemaker records the parameters for a later stop only at a start.
+# Pins each group to its active node and disables its probes, so that Pacemaker runs a start although the VIPs are up.
+# The agents accept that. The start is needed because only then does Pacemaker record the parameters for a later stop.
 pin_groups() { # GROUP...
   local group id owner constraints=
   for group in "$@"; do
@@ -108,12 +107,12 @@ remove_pins() {
   wait_until_idle
 }
 
-# Simulates on a copy of the CIB what Pacemaker will do without pins and maintenance mode. Exits at unaccepted moves.
+# Simulates what Pacemaker will do once the groups are unpinned and managed. Exits at a move, unless --accept-moves.
 check_predicted_moves() { # ERROR-MESSAGE...
   local copy=$scratch/prediction.xml moves found
   cibadmin --query >"$copy"
   CIB_file=$copy cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
-  # No check runs in maintenance mode, so any kp_* attributes are left over from an earlier migration.
+  # No check runs in maintenance mode, so any check results (kp_* attributes) are left from an earlier migration.
   if in_maintenance; then
     CIB_file=$copy cibadmin --delete-all --force --xpath "//transient_attributes//nvpair[starts-with(@name,'kp_')]"
   fi
@@ -135,7 +134,7 @@ check_predicted_moves() { # ERROR-MESSAGE...
   if [[ ${option["accept-moves"]:-} != yes ]]; then die "$*"; fi
 }
 
-# Suspends all processes of the unit, then kills them. If only the parent died, its child would remove the VIPs. If
+# Suspends all of Keepalived's processes, then kills them. If only the parent died, its child would remove the VIPs. If
 # another node is not ready, Keepalived is resumed before its peers consider it failed.
 node_suspend_and_kill() { # UNIT EARLIER-FACTS KEY...
   local there state=asleep
@@ -166,16 +165,17 @@ finish_cutover() {
   mask_keepalived
 }
 
-# Masks the unit, because reinstalling the package would enable and start it. A unit whose file is in /etc cannot be
-# masked, and only stays disabled.
+# Masks Keepalived's systemd unit, because reinstalling the package would enable and start it. A unit whose file is in
+# /etc cannot be masked, and only stays disabled.
 mask_keepalived() {
   local undo_script=$WORK_DIR/scripts-before/migrate.sh
   if [[ -e $undo_script ]] && legacy_script_refuses_masked_unit "$undo_script"; then return 0; fi
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
-# Removes a VIP that a plan has added if Pacemaker now runs it on another node or interface, or no longer has it. A VIP
-# that should run but runs nowhere is kept. With `in-place`, a VIP that has yet to start on another node is kept too.
+# Removes stale copies of VIPs that a plan has added: those that Pacemaker now runs on another node or interface, and
+# those that it no longer has. A VIP that Pacemaker should run but runs nowhere is kept. With `in-place`, a VIP that has
+# yet to start on another node is kept too.
 remove_leftover_vips() { # [in-place]
   local resource node place left runs
   collect_node_facts

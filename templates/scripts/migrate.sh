@@ -1,9 +1,9 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# A change installs its agents before it asks for confirmation, because pcs needs their metadata to preview the change.
+# Updating a running cluster installs the agents before the user confirms, since pcs needs them for the preview.
 has_unconfirmed_agents=no
-# This command rolls back from any step. It sets KP_WORK_DIR, because scripts of earlier releases have another default.
+# The rollback command shown in messages. It sets KP_WORK_DIR, because earlier releases have another default.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
 usage() {
@@ -71,7 +71,7 @@ record_plan_on_nodes() {
   rm -rf "$coming"
   mkdir "$coming"
   find "$scratch/scripts" -type f -exec install -t "$coming" {} +
-  # The previous scripts are kept to undo the change, unless their own run was interrupted and left planned.xml.
+  # The previous plan's scripts are kept for an undo, unless their run was interrupted and left planned.xml.
   if [[ $changing == yes && -e $WORK_DIR/scripts && ! -e $WORK_DIR/planned.xml ]] &&
     ! cmp -s "$coming/migrate.sh" "$WORK_DIR/scripts/migrate.sh"; then
     rm -rf "$WORK_DIR/scripts-before"
@@ -84,7 +84,7 @@ record_plan_on_nodes() {
   if declare -F record_node_names >/dev/null; then record_node_names; fi
   sort -u <(print_planned_vips) <(print_recorded_vips) >"$WORK_DIR/places.new"
   mv "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # `places` stays empty, because the check.sh of earlier releases advises deleting any VIP in it that its plan lacks.
+  # The VIP list `places` stays empty. An old check.sh would advise deleting each VIP in it that its own plan lacks.
   : >"$WORK_DIR/places"
   distribute_state
   check_rollback_on_nodes
@@ -143,8 +143,8 @@ main() {
     if [[ "$changing $step" == 'no cutover' ]]; then
       advice+=" If Keepalived was stopped above, failover is not possible until then."
     fi
-    # A change runs backup and prepare without asking. The preview needs the agents, and installing them affects
-    # nothing.
+    # When a running cluster is updated, the steps backup and prepare run before the confirmation. The preview needs the
+    # agents, and installing them affects nothing.
     if [[ $step != preflight && $asked == no && "$changing $step" != yes\ @(backup|prepare) ]]; then
       confirm_before_changes
       asked=yes
@@ -222,12 +222,12 @@ step_check() {
     stop_at_problems "The cluster has the new plan, but not all of it is running."
     run_functions "check_tracked_health ${hooks[more_checks]}"
     if ((problems > 0)); then warn "The change is in place. The failed checks above are not part of it."; fi
-    # The two scripts are identical if this run has undone an interrupted change.
+    # The previous and the current migrate.sh are identical if this run has undone an interrupted update.
     if [[ -e $WORK_DIR/undo-untold && -e $WORK_DIR/scripts-before/migrate.sh ]] &&
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "To undo the change: KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts-before/migrate.sh"
     fi
   fi
-  # The undo command is printed only once. After a later run without changes, it would undo an older change.
+  # The command that undoes an update is printed only once. After a later run, it would undo an older update.
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && distribute_state; fi
 }

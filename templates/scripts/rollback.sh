@@ -34,7 +34,7 @@ backup_shows() { # NODE PROPERTY=VALUE
   [[ ! -s $WORK_DIR/backup/$1/unit ]] || grep -qx "$2" "$WORK_DIR/backup/$1/unit"
 }
 
-# Lists the VIPs that Keepalived's files mention. Keepalived may also have the others, in another notation.
+# The VIPs whose address appears in Keepalived's files. Other VIPs may still be there, in another notation.
 named_vips=()
 is_named_by_keepalived() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
@@ -57,11 +57,11 @@ check_keepalived() {
   fi
 }
 
-# A complaint of Keepalived is a problem if the backup does not have it and it would leave an instance without VIPs.
+# Runs keepalived --config-test. A message is fatal if it is new since the backup and would cost an instance its VIPs.
 node_check_keepalived() { # UNIT BACKUP ADDRESS...
   local state
   state=$(systemctl show --property=LoadState "$1")
-  # For a masked unit, systemd does not report whether the package is installed.
+  # For a masked unit, systemd does not show whether Keepalived is installed, so the program itself is looked for.
   if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
     echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
     return 0
@@ -69,14 +69,14 @@ node_check_keepalived() { # UNIT BACKUP ADDRESS...
   node_test_keepalived_config | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
     s/^/warn Keepalived complains about its configuration: /
     /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # The addresses in the backup count too, because Keepalived held them before the migration.
+  # An address in the backup also counts as a VIP of Keepalived, because it was up before the migration.
   grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
 }
 
 node_start_in_lockstep() { # UNIT
   echo ready
   read -r _
-  # Only plans with LVS include this function. In other plans, compgen prints nothing.
+  # Only scripts for LVS contain node_exclude_failed_servers. In other scripts, compgen prints nothing.
   $(compgen -A function node_exclude_failed_servers) systemctl start "$1"
 }
 
@@ -90,7 +90,7 @@ start_on_active_nodes() {
     for resource in "${resources[@]}"; do
       for place in ${facts["$node has $resource"]:-}; do
         key=${plan["key $resource $node"]}
-        # A VIP that is on two nodes gets a placeholder only on the first.
+        # A VIP that is active on two nodes gets its temporary copy on lo only on the first of them.
         if [[ ${holders[$resource]%% *} != "$node" ]]; then key=${key%%\%*}%no; fi
         if [[ -n ${plan["noted $node ${parameter_of["$resource ip"]} $place"]:-} ]]; then
           room+=("$key" "$place")
@@ -125,13 +125,13 @@ wait_for_keepalived_vips() { # RESOURCE...
     if [[ -z $missing_vips ]]; then break; fi
     sleep 0.2
   done
-  # The placeholders stay for another second, while Keepalived sends its first adverts.
+  # The VIPs' temporary copies on lo stay for another second, while Keepalived sends its first adverts.
   sleep 1
   remove_placeholders taken
   [[ -z $missing_vips ]]
 }
 
-# If a failing check keeps Keepalived from taking the VIPs on the active node, another node has to take them.
+# Starts Keepalived on the active nodes, then on the others, which take the VIPs if a check fails on an active node.
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_exclude_failed_servers systemctl start); fi
