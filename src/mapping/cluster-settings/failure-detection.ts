@@ -69,7 +69,7 @@ export const failureDetection: Rule = {
 };
 
 /**
- * The cluster property transition-delay. Only the fast profile sets it, because pcs accepts a value in
+ * The cluster property transition-delay. It is set only with `--agents fast`, because pcs accepts a value in
  * milliseconds only with --force.
  */
 const transitionDelay: Property = {
@@ -89,7 +89,10 @@ const transitionDelay: Property = {
  */
 const fencedTokenMs = 3000;
 
-/** Marks a token from kp2pcm.yaml. Stored plans are recognised by this text, so it must not change. */
+/**
+ * The start of the explanation for a Corosync token timeout that was set in kp2pcm.yaml. kp2pcm looks for this text in
+ * existing plan.json files, so it must not change.
+ */
 const configuredReason = 'as set in ';
 
 /**
@@ -116,16 +119,16 @@ function chooseToken(
 }
 
 /**
- * Returns the token timeout of the earlier plan, unless the user has since changed fencing, advert_int or the
- * token in kp2pcm.yaml.
+ * Returns the Corosync token timeout of the previous translation, unless the user has since changed fencing, advert_int
+ * or the token in kp2pcm.yaml.
  */
 function findReusableToken(context: RuleContext, failoverMs: number): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
   const { tokenMs, fencing, origins } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
-  // A small difference is tolerated, because a changed priority alters the failover time by less than a
-  // second (VRRP's skew time).
+  // advert_int counts as unchanged if Keepalived's failover time differs only slightly. A changed priority alters that
+  // time by less than a second (VRRP's skew time).
   const hasSameTimers = Math.abs(earlierMs - failoverMs) < Math.min(1000, earlierMs / 4, failoverMs / 4);
   const hasSameFencing = (fencing === 'devices') === isFencingEnabled(context);
   const wasConfigured = origins.token.why.startsWith(configuredReason);
@@ -160,7 +163,10 @@ function assignTimerOutcomes(
   ];
 }
 
-/** kp2pcm warns only if the last VIP of a group comes up more than this long after the first. */
+/**
+ * kp2pcm warns if, after a node failure, the last VIP of a resource group comes up more than this long after the first
+ * VIP.
+ */
 const unnoticedMs = 2000;
 
 function warnOfLateAddresses(group: MovingGroup, tokenMs: number): Diagnostic | [] {
@@ -227,8 +233,8 @@ function computeKeepalivedDowntime(groups: readonly MovingGroup[]): Downtime {
 }
 
 /**
- * Returns the longest time that a failover of this group takes in Keepalived. The fastest BACKUP node
- * determines it.
+ * Returns how long Keepalived needs at most to fail over this instance or sync group. The BACKUP node with the shortest
+ * timeout takes over first, so its timeout is the result.
  */
 export function computeKeepalivedFailoverMs(group: MovingGroup): number {
   return findShortestTakeoverMs(group, computeMasterDownMs);
@@ -244,9 +250,10 @@ function findShortestTakeoverMs(group: MovingGroup, takeoverMs: (backup: VrrpIns
 }
 
 /**
- * Derives the token timeout from Keepalived's timers, so that a failover takes about as long as it does on
- * average in Keepalived. The timeout is raised if necessary to tolerate a pause of 2.5 advert intervals, but
- * never so far that failover is slower than Keepalived's worst case.
+ * Derives Corosync's token timeout from Keepalived's timers, so that a failover takes about as long as Keepalived's
+ * average.
+ * The timeout is raised to tolerate a node that pauses for 2.5 advert intervals, but only while failover stays within
+ * Keepalived's worst case.
  */
 function deriveTokenMs(groups: readonly MovingGroup[]): number {
   const findShortestMs = (timeMs: (backup: VrrpInstance) => number) =>
@@ -254,8 +261,8 @@ function deriveTokenMs(groups: readonly MovingGroup[]): number {
   const countTokenSteps = (failoverMs: number) => (failoverMs - restMs) / tokenFactor / tokenStepMs;
   const advertMs = findShortestMs(({ advertIntervalMs }) => advertIntervalMs.value);
   const calm = Math.ceil((2.5 * advertMs) / pauseFactor / tokenStepMs);
-  // On average, the MASTER fails halfway between two adverts, and the BACKUP nodes count from the last
-  // advert.
+  // The average failover is half an advert interval shorter than the worst case. The BACKUP's timer starts at the last
+  // advert, and on average the MASTER fails halfway to the next one.
   const usual = Math.round(
     countTokenSteps(
       findShortestMs((backup) => computeMasterDownMs(backup) - backup.advertIntervalMs.value / 2),

@@ -86,8 +86,8 @@ function reportDataWithoutFencing({ name: { value, at } }: Service): Diagnostic 
 }
 
 /**
- * The default fencing delay. It is long enough for the other node to be fenced first, and it adds to the
- * failover time.
+ * The default fencing delay in a two-node cluster. It gives one node enough time to fence the other first, but it
+ * lengthens the failover.
  */
 const usualDelay = '5s';
 
@@ -238,7 +238,7 @@ function chooseQuorumPolicy(context: RuleContext): Choice {
   const chosen = options.quorum ?? configured?.value;
   if (chosen !== undefined) {
     const why = options.quorum === undefined ? `as set in ${configured?.at.file}` : 'as chosen with --quorum';
-    // The policy `fence` is written as `suicide`, because every Pacemaker release accepts that name.
+    // The no-quorum-policy `fence` is written with its older name `suicide`, which every Pacemaker release accepts.
     return { policy: chosen === 'fence' ? 'suicide' : chosen, why, fidelity: 'approximate' };
   }
   const areTwo = cluster.nodes.length <= 2;
