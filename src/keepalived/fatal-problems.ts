@@ -39,7 +39,9 @@ export function findFatalProblems(
   return [...others.flat(), ...twins];
 }
 
-/** True if the instance has this keyword without a value. Another message has already reported that. */
+/**
+ * True if the vrrp_instance has this keyword without a value. `reportMissingValue` has already reported such a line.
+ */
 function lacksValue({ directive }: VrrpInstance, keyword: string): boolean {
   return directive.children.some(
     ({ directive: line }) => line.words[0].value === keyword && line.words.length === 1,
@@ -51,8 +53,8 @@ function findLastLine({ directive }: VrrpInstance, keyword: string): BoundDirect
 }
 
 /**
- * Returns the position for an error about a keyword's value. That is the keyword's line, or a line with a misspelling
- * of the keyword, or else the first line of the instance.
+ * Returns the source position at which an error about a keyword's value is shown. If the vrrp_instance lacks the
+ * keyword, the position is that of a misspelling of the keyword, or else the first line of the vrrp_instance.
  */
 function findValueSpan(instance: VrrpInstance, keyword: string): Span {
   const given = findLastLine(instance, keyword);
@@ -74,7 +76,7 @@ function checkVirtualRouterId(instance: VrrpInstance): Diagnostic | [] {
   });
 }
 
-/** Reports a `dev` option that cannot name an interface on any host, such as the alias eth0:1. */
+/** Reports a VIP whose `dev` option cannot name an interface on any host, such as the alias eth0:1. */
 function checkAddressDevices({ addresses }: VrrpInstance): Diagnostic | [] {
   const found = addresses.find(({ device }) => device !== undefined && !isValidInterfaceName(device));
   const { words } = found?.from.directive ?? { words: [] };
@@ -92,8 +94,8 @@ function checkAddressDevices({ addresses }: VrrpInstance): Diagnostic | [] {
 }
 
 /**
- * True if the release requires an interface even for a unicast instance. All releases up to 2.0 do. 2.2.5 to 2.2.7
- * check for the interface before they detect that the instance is unicast (see chk_min_cfg).
+ * True if this Keepalived release requires an `interface` line even in a unicast instance. That applies to all releases
+ * up to 2.0, and to 2.2.5 to 2.2.7 (see chk_min_cfg in Keepalived's source).
  */
 function alwaysNeedsInterface(release: Release): boolean {
   return !isAtLeast(release, '2.1.0') || (isAtLeast(release, '2.2.5') && !isAtLeast(release, '2.2.8'));
@@ -138,14 +140,14 @@ function checkInstanceInterface(
     detail,
     at: findValueSpan(instance, 'interface'),
     help: given ? 'give the name of a network interface' : 'add: interface NAME',
-    // The name may have been copied from the output of `ip`, which prints a colon after it.
+    // The interface name may end in a colon, because it was copied from the output of `ip`.
     suggestion: given && { at: argumentSpan(given), text: /^([^:/\s]+):$/.exec(argumentOf(given))?.[1] },
   });
 }
 
 function checkRequiredAddress(instance: VrrpInstance, release: Release): Diagnostic | [] {
   if (instance.addresses.some(({ excluded }) => !excluded)) return [];
-  // Strict mode overrides no_virtual_ipaddress (tested with 2.2.8, 2.3.4 and 2.4.3).
+  // Strict mode requires a VIP even if no_virtual_ipaddress is set (tested with 2.2.8, 2.3.4 and 2.4.3).
   const mayLackOne = childrenNamed(instance.directive, 'no_virtual_ipaddress').length > 0;
   if (mayLackOne && !instance.strict.value) return [];
   const needed =
@@ -166,8 +168,8 @@ function checkRequiredAddress(instance: VrrpInstance, release: Release): Diagnos
 }
 
 /**
- * Reports unicast peers in strict mode, which Keepalived refuses if the instance has an interface. Releases 2.2.5 to
- * 2.3 accept them, because they run the check before they have read the peers.
+ * Reports unicast peers in strict mode, which make Keepalived exit if the instance has an interface. Releases 2.2.5 to
+ * 2.3 accept the peers, because these releases apply the rule before they have read unicast_peer.
  */
 function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Diagnostic | [] {
   const [peer] = instance.unicastPeers;
@@ -182,8 +184,8 @@ function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Dia
 }
 
 /**
- * Returns a key that is equal for instances whose virtual router IDs can conflict. Unicast and multicast instances
- * never conflict. Multicast instances conflict only on the same interface and multicast group.
+ * Returns a key for grouping the instances whose virtual router IDs can conflict. A unicast instance never conflicts
+ * with a multicast instance. Two multicast instances conflict only on the same interface and multicast group.
  */
 function routerIdScopeOf(instance: VrrpInstance): string {
   const { family, virtualRouterId, unicastPeers, multicastGroup } = instance;
@@ -214,7 +216,8 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
   const routerIdSpanOf = ({ virtualRouterId, directive }: VrrpInstance) =>
     (virtualRouterId.from ?? directive).directive.span;
   const isUnicast = instance.unicastPeers.length > 0;
-  // If state or priority differ, the two blocks are probably one instance as configured for two nodes.
+  // If two instances with the same virtual router ID differ in state or priority, the user has probably pasted the
+  // configurations of two nodes into one file.
   const areNodes =
     instance.state.value !== twin.state.value || instance.priority.value !== twin.priority.value;
   return report(keepalivedFindings.fatalValue, {
@@ -231,9 +234,9 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
 }
 
 /**
- * Reports a missing } that prevents Keepalived from starting its VRRP process (measured with 2.2.7). The parent process
- * starts the VRRP process only if it finds a VRRP block. It skips other blocks by counting braces, so it finds nothing
- * after a missing }. This happens even though the VRRP process itself could read the instances.
+ * Reports a missing } that prevents Keepalived from starting its VRRP process (measured with 2.2.7).
+ * Keepalived's parent process starts the VRRP process only if the file has a VRRP block. The parent skips other blocks
+ * by counting braces, so it overlooks every VRRP block after a missing }, even one that the VRRP process could read.
  */
 export function checkVrrpProcessStarts(
   ast: ConfigurationAst,

@@ -35,13 +35,15 @@ export function readGlobals(blocks: readonly BoundDirective[], log: ReadingLog) 
   };
   const readFlag = (keyword: string) => log.readFlagSetting(globals, keyword);
   const readBooleanSetting = (keyword: string) => log.readLastSetting(globals, keyword, false, readBoolean);
-  // Up to 2.2, Keepalived ignores the argument of these keywords, so `vrrp_strict off` turns strict mode on.
+  // Up to 2.2, Keepalived ignores the boolean after vrrp_strict and vrrp_skip_check_adv_addr. For example, `vrrp_strict
+  // off` turns strict mode on.
   const boolFrom23 = isAtLeast(log.release, '2.3.0') ? readBooleanSetting : readFlag;
   const [alertOfAll, alertOfVrrp] = [readBooleanSetting('smtp_alert'), readBooleanSetting('smtp_alert_vrrp')];
   const readInterval = (keyword: string) => log.readLastSetting(globals, keyword, 0, readSecondsAsMs);
   const vmacPrefix = findFirstLineWithValue(globals, 'vmac_prefix', log);
   const version = log.readLastSetting(globals, 'vrrp_version', 2, readLenientInteger);
-  // The following values are not used. They are read only to report repeated lines and invalid values.
+  // The migration does not need the following global_defs settings. They are read only to report repeated lines and
+  // invalid values.
   findFirstLineWithValue(globals, 'vmac_addr_prefix', log);
   for (const keyword of ['log_unknown_vrids', 'fifo_write_vrrp_states_on_reload', 'vrrp_check_unicast_src'])
     readFlag(keyword);
@@ -111,13 +113,16 @@ function readMulticastGroup(
   });
 }
 
-/** Matches the keywords that need a user. Keepalived chooses its default user at the first of them that names none. */
+/**
+ * Matches the global_defs keywords that take an optional user. Keepalived decides on its default script user at the
+ * first such line that names no user.
+ */
 const needsUser = /notify_fifo(?:_script)?$|^(?:startup|shutdown)_script$/;
 
 /**
- * Returns the default script user that enable_script_security imposes, which is keepalived_script. If that account is
- * missing, Keepalived drops the script instead of using root (since 1.3.6, tested with 2.2.7). Keepalived chooses the
- * default user only once, so an earlier line may already have selected root.
+ * Returns keepalived_script if enable_script_security makes that account the default user for scripts (since 1.3.6). If
+ * the account is missing, Keepalived then drops the scripts instead of running them as root (tested with 2.2.7).
+ * Returns undefined if a line before enable_script_security has already made Keepalived choose its default user.
  */
 function findScriptSecurityUser(
   lines: readonly BoundDirective[],
@@ -132,7 +137,10 @@ function findScriptSecurityUser(
   return isSecure && isAtLeast(release, '1.3.6') ? { value: { user: 'keepalived_script' }, from } : undefined;
 }
 
-/** Returns the user that a line names, or else the user from the last script_user line before it. */
+/**
+ * Returns the user for a script or FIFO line in global_defs. If the line names no user, the last script_user above the
+ * line applies.
+ */
 function resolveScriptUser(
   [user, group]: readonly string[],
   line: BoundDirective,

@@ -30,8 +30,8 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly instances: readonly VrrpInstance[];
   readonly syncGroups: readonly SyncGroup[];
   /**
-   * The scripts that start or stop Keepalived. This and the next three fields are absent until the scripts are
-   * analysed.
+   * The scripts that start or stop Keepalived. This field, `stoppedChecks`, `scriptServices` and `storage` are absent
+   * until the node's scripts have been analysed.
    */
   readonly actingScripts?: readonly ActingScript[];
   readonly stoppedChecks?: readonly StoppedCheck[];
@@ -39,13 +39,14 @@ export interface NodeConfiguration extends StaticEntries, LvsConfiguration {
   readonly storage?: NodeStorage;
   /** The directives that Keepalived ignores, each with the reason. */
   readonly ignored: ReadonlyMap<BoundDirective, string>;
-  /** The passwords in the configuration. The directives contain only a mask in their place. */
+  /** The passwords in the configuration. In `directives`, each password is replaced with asterisks. */
   readonly secrets: readonly string[];
   /** The passwords by source position, which are used to compare nodes. They must not appear in any output. */
   readonly passwords: ReadonlyMap<string, string>;
 }
 
-// These types are inferred from their reader functions. They are re-exported so that later stages need one import.
+// The following types are defined next to the functions that return them. They are re-exported here so that other
+// modules need only one import.
 export type { VirtualAddress } from './instances/virtual-address.ts';
 export type { TrackEntry, TrackLists } from './tracking/track-entries.ts';
 export type { ScriptUser } from './tracking/vrrp-script.ts';
@@ -53,11 +54,11 @@ export type { GlobalDefinitions, NotifyScript, SyncGroup, VrrpInstance, VrrpScri
 
 /** A command in a script that starts or stops Keepalived itself. */
 export interface KeepalivedCall {
-  /** The action of the command. A restart counts as a start. */
+  /** Whether the command starts or stops Keepalived. A restart counts as a start. */
   readonly verb: 'start' | 'stop';
   /** The line of the command in the script, counted from 1. */
   readonly line: number;
-  /** True if the script exits with an error after the command. */
+  /** True if the script exits with a non-zero status after it has started or stopped Keepalived. */
   readonly fails: boolean;
 }
 
@@ -65,14 +66,14 @@ export interface KeepalivedCall {
 export interface ActingScript {
   /** A label for messages, such as `vrrp_script chk_db` or `notify_fault of VI_1`. */
   readonly what: string;
-  /** The name of the check, if the script is a check. */
+  /** The name of the vrrp_script or vrrp_track_process. It is absent for a notify script. */
   readonly check?: string;
-  /** The real server, if the script is its notify_down. */
+  /** The real server whose notify_down line runs this script. It is absent for all other scripts. */
   readonly server?: RealServer | undefined;
   readonly from: BoundDirective;
-  /** The action of the script on Keepalived. It is undefined if the script's files are not available. */
+  /** Whether the script starts, stops or tests Keepalived. It is undefined if the script file is not available. */
   readonly call?: Pick<KeepalivedCall, 'fails'> & { readonly verb: KeepalivedCall['verb'] | 'ask' };
-  /** The position of the command in the script file. */
+  /** The position in the script file of the command that starts or stops Keepalived. */
   readonly at?: Span;
 }
 
@@ -88,16 +89,18 @@ export interface ServiceStop {
   readonly at?: Span;
 }
 
-/** A check that fails on the nodes where a notify script has stopped its service. */
+/** A vrrp_script or vrrp_track_process that fails on a node after a notify script has stopped the checked service. */
 export interface StoppedCheck {
   readonly kind: 'script' | 'process';
   readonly name: string;
-  /** The block of the instance or sync group that has the notify script. */
+  /** The vrrp_instance or vrrp_sync_group block whose notify script stops the service. */
   readonly owner: BoundDirective;
   readonly stop: ServiceStop;
   /**
-   * `only` means that the check tests just this service, and `also` that it tests more. `perhaps` means that it only
-   * mentions the service, or connects to the local host.
+   * How the check relates to the stopped service:
+   * - `only`: the check tests this service and nothing else.
+   * - `also`: the check tests this service and other things.
+   * - `perhaps`: the check only mentions the service, or connects to the local host.
    */
   readonly asks: Answer;
   /** The time between the stop of the service and the failure of the check. */
@@ -106,7 +109,7 @@ export interface StoppedCheck {
 
 export type Answer = 'only' | 'also' | 'perhaps';
 
-/** The service that a vrrp_script with a script file probably checks. */
+/** A guess at the systemd service that the script file of a vrrp_script checks. */
 export interface ScriptService {
   /** The name of the vrrp_script. */
   readonly script: string;
@@ -114,14 +117,20 @@ export interface ScriptService {
   readonly unit: string;
 }
 
-/** The known mounts and NFS exports of a node. The lists are empty if no copy of the node's files was given. */
+/**
+ * The mounts and NFS exports that a node's notify scripts, /etc/fstab and /etc/exports describe. The lists are empty if
+ * the user gave no copy of the node's files.
+ */
 export interface NodeStorage {
   readonly commands: ReadonlyMap<NotifyScript, readonly StorageCommand[]>;
   readonly fstab: readonly MountEntry[];
   readonly exports: readonly ExportEntry[];
 }
 
-/** A storage command in a notify script. The kind `other` stands for an unrecognised command or an unknown file. */
+/**
+ * A mount, NFS or DRBD command in a notify script. The kind `other` stands for any unrecognised command, and for a
+ * script whose file is not available.
+ */
 export type StorageCommand =
   | ({ readonly kind: 'mount' } & Partial<MountEntry>)
   | { readonly kind: 'unmount'; readonly target: string }

@@ -42,7 +42,7 @@ const refused = codesOf(
 
 /** True if the message is about a line that Keepalived does not use as written. */
 export function isAboutMisreadLine({ code, suggestion }: Diagnostic): boolean {
-  // This code covers two cases. Keepalived refuses a netmask, which has a suggestion, but accepts a missing prefix
-  // length.
+  // The message code prefixNotMeant is used both for a netmask, which Keepalived refuses, and for a missing prefix
+  // length, which Keepalived accepts. Only the message about a netmask has a suggestion.
   return refused.has(code) || (code === mistakeFindings.prefixNotMeant.code && suggestion !== undefined);
 }

@@ -8,16 +8,17 @@ export const maskedSecret = '********';
 const secretKeyword = /^(?:auth[_-]?pass\w*|\w*passw(?:or)?d\w*)$/i;
 
 /**
- * Masks every word after auth_pass and after the keys of auth_hmac, and returns the passwords separately. The search
- * covers the whole text, because a missing brace can move such a line into any block.
+ * Replaces every word after auth_pass, and after `key` in auth_hmac, with asterisks, and returns the passwords
+ * separately. All blocks are searched, because a missing brace can move a password line into any block.
  */
 export function maskSecrets(ast: ConfigurationAst) {
   /** The secret words by source position, so that the passwords of different nodes can be compared. */
   const passwords = new Map<string, string>();
-  // The callback also receives the keyword of the surrounding block.
+  // The second argument of the callback is the keyword of the block that contains the directive.
   const statements = mapDirectives<string>(ast.statements, '', (directive, block) => {
     const { words } = directive;
-    // Braces split a password such as `auth_pass a{b}c`, so a block after a password keyword is masked too.
+    // The parser reads the braces in a password such as `auth_pass a{b}c` as a block, so the content of a block after a
+    // password keyword is masked too.
     const last = words.at(-1)?.value ?? '';
     const inside = secretKeyword.test(block) || secretKeyword.test(last) ? last : words[0].value;
     return [maskDirective(directive, block, passwords), inside];
@@ -70,7 +71,8 @@ const passwordPatterns = [
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function maskCommandPasswords(line: string): string {
-  // Most lines contain no option or assignment, so this quick test avoids the slower patterns.
+  // Most command lines contain nothing that could introduce a password. This quick test skips the slower password
+  // patterns for them.
   if (!/\s-|[=:]|["\s](?:pass|pwd|secret|token)\s|clustercheck\s/i.test(line)) return line;
   return passwordPatterns.reduce((text, place) => text.replace(place, `$1${maskedSecret}`), line);
 }

@@ -47,7 +47,8 @@ export function understand(
   const instances: VrrpInstance[] = [];
   const interfacesTaken = new Set<string>();
   const syncGroups: SyncGroup[] = [];
-  // The blocks are read in file order, because an object must be defined before it is tracked.
+  // The blocks are read in file order, because an instance can track only a script, file, process or BFD session that
+  // is defined above it.
   for (const block of blocks) {
     const keyword = block.directive.words[0].value;
     definitions.readTopLevelBlock(block);

@@ -56,7 +56,10 @@ export function readAddressing(
   };
 }
 
-/** Reports each VIP interface that releases before 2.0 do not monitor. Later releases go to FAULT when it is down. */
+/**
+ * For releases before 2.0, warns about each VIP on an interface that Keepalived does not monitor. Later releases go to
+ * FAULT when the interface of a VIP is down.
+ */
 function reportUnmonitoredInterfaces(
   block: BoundDirective,
   addresses: readonly VirtualAddress[],
@@ -105,9 +108,9 @@ function findImpliedAddressFamily(
 }
 
 /**
- * Reads the VRRP version of an instance. The first `version` line is used, and native_ipv6 means version 3. Keepalived
- * refuses version 2 after a line that makes the instance IPv6. If `version 2` comes before that line, Keepalived keeps
- * it, except in strict mode.
+ * Reads the VRRP version of an instance from its first `version` line. native_ipv6 means version 3.
+ * In an IPv6 instance, `version 2` counts only if it comes before the line that makes the instance IPv6, and only
+ * without strict mode.
  */
 function readVersion(
   block: BoundDirective,
@@ -171,7 +174,7 @@ function readPeers(block: BoundDirective, family: Family, log: ReadingLog) {
     }
     checkPeerTtl(from, log);
     const key = addressKey(address);
-    // Since 2.3.3, Keepalived drops a peer that is already listed (tested with 2.3.3).
+    // Since 2.3.3, Keepalived drops a duplicate address in unicast_peer (tested with 2.3.3).
     if (held.has(key) && isAtLeast(log.release, '2.3.3')) {
       log.markIgnored(from, `The peer ${address.text} is listed already.`);
       return [];
@@ -196,7 +199,10 @@ function checkAddressFamily({ address, from }: VirtualAddress, family: Family, l
 /** The maximum number of addresses in virtual_ipaddress for releases up to 1.2.19, as defined in their source code. */
 const maxAddressesInOldReleases = 20;
 
-/** Returns the VIPs that the release really uses: first those of virtual_ipaddress, then the excluded ones. */
+/**
+ * Returns the VIPs of an instance, without those that Keepalived drops as duplicates or as too many. The addresses of
+ * virtual_ipaddress come before those of virtual_ipaddress_excluded.
+ */
 function selectUsedAddresses(addresses: readonly VirtualAddress[], log: ReadingLog): VirtualAddress[] {
   const held = removeDuplicateAddresses(addresses, log);
   const announced = held.filter(({ excluded }) => !excluded);
@@ -248,7 +254,9 @@ function removeDuplicateAddresses(
   });
 }
 
-/** Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. An unknown option ends the check. */
+/**
+ * Reports invalid `min_ttl N` and `max_ttl N` options of a unicast peer. Options after an unknown one are not examined.
+ */
 function checkPeerTtl(entry: BoundDirective, log: ReadingLog): void {
   const words = entry.directive.words.slice(1);
   for (let index = 0; index < words.length; index += 2) {

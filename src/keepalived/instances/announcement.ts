@@ -20,32 +20,38 @@ import { applyStrictMode } from './strict-mode.ts';
  * The settings for the gratuitous ARPs and unsolicited neighbour advertisements with which a master announces its VIPs.
  */
 export interface Announcement {
-  /** The delay between the first and the second burst of announcements. */
+  /** The delay between the first and the second burst of gratuitous ARPs (garp_master_delay). */
   readonly delaySeconds: Setting<number>;
-  /** The number of announcements in each burst. */
+  /** The number of gratuitous ARPs in each burst (garp_master_repeat). */
   readonly repeat: Setting<number>;
-  /** The interval at which the master repeats the announcements. 0 means never. */
+  /** The interval at which the master repeats its gratuitous ARPs (garp_master_refresh). 0 means never. */
   readonly refreshSeconds: Setting<number>;
   readonly refreshRepeat: Setting<number>;
-  /** The delay between the two bursts that the master sends after it receives an advert with a lower priority. */
+  /**
+   * The delay between the two bursts of gratuitous ARPs that the master sends after it receives an advert with a lower
+   * priority.
+   */
   readonly lowerPriorityDelaySeconds: Setting<number>;
   readonly lowerPriorityRepeat: Setting<number>;
-  /** The interval of announcements on interfaces other than the instance's own. 0 means never. */
+  /** The interval of gratuitous ARPs on interfaces other than the instance's own (garp_extra_if). 0 means never. */
   readonly extraInterfaces: Setting<{ readonly seconds: number; readonly all: boolean }>;
 }
 
-/** For each setting: its keyword, Keepalived's default, the default with vrrp_min_garp, and the parser of its line. */
+/**
+ * Describes each garp_master_* setting by its keyword, its normal default, its default with vrrp_min_garp, and the
+ * function that parses its line.
+ */
 const basicGarpSettings = {
   delaySeconds: ['master_delay', 5, 0, readLenientInteger],
   repeat: ['master_repeat', 5, 1, readRepeatCount],
-  // An invalid garp_master_refresh turns the periodic announcements off.
+  // An invalid garp_master_refresh turns the periodic gratuitous ARPs off.
   refreshSeconds: ['master_refresh', 0, 0, (line: BoundDirective) => readLenientInteger(line, 0)],
   refreshRepeat: ['master_refresh_repeat', 1, 0, readRepeatCount],
 } as const;
 
 /**
- * Reads the garp_* lines of an instance. Without `inherited`, it reads the vrrp_garp_* lines of global_defs instead. In
- * strict mode, Keepalived sends no announcements after an advert with a lower priority.
+ * Reads the gratuitous ARP settings: the garp_* lines of an instance if `inherited` is given, and otherwise the
+ * vrrp_garp_* lines of global_defs. In strict mode, an advert with a lower priority triggers no gratuitous ARPs.
  */
 export function readGarpSettings(
   block: BlockContent,
@@ -59,7 +65,7 @@ export function readGarpSettings(
     const [keyword, standard, least, reader] = basicGarpSettings[field];
     const fallback = inherited?.[field].value ?? standard;
     const given = log.readLastSetting<number>(block, `${prefix}_${keyword}`, fallback, reader);
-    // vrrp_min_garp changes only the settings that still have their default at its line. Later lines override it.
+    // vrrp_min_garp does not change a vrrp_garp_* setting that has a non-default value, or that is set on a later line.
     const isLater =
       given.from && minimum && block.children.indexOf(given.from) > block.children.indexOf(minimum);
     return minimum && !isLater && given.value === standard ? { value: least, from: minimum } : given;
@@ -85,7 +91,9 @@ export function readGarpSettings(
   };
 }
 
-/** Reads a repeat count. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0. */
+/**
+ * Reads how many gratuitous ARPs a burst has. Keepalived replaces 0 with 1, although releases before 2.0.7 accepted 0.
+ */
 function readRepeatCount(line: BoundDirective): Reading<number> {
   const reading = readLeadingInteger(argumentOf(line), 0, 4_294_967_295);
   return effectiveValueOf(reading) === 0 ? { problem: 'not at least 1', instead: 1 } : reading;

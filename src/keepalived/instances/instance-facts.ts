@@ -8,7 +8,7 @@ import type { ReadingLog } from '../words/reading-log.ts';
 /** The settings from the rest of the file that are needed to read an instance. */
 export interface InstanceContext {
   readonly globals: GlobalDefinitions;
-  /** The scripts, files, processes and BFD sessions that are defined before the instance. */
+  /** The vrrp_script, track_file, vrrp_track_process and bfd_instance blocks above the vrrp_instance being read. */
   readonly definitions: Definitions;
   readonly preferences: RulePreferences;
   /** The names of the VMAC and ipvlan interfaces that earlier instances use. */

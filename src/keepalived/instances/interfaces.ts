@@ -22,7 +22,10 @@ import {
 import type { VirtualAddress } from './virtual-address.ts';
 import type { VrrpInstance } from './vrrp-instance.ts';
 
-/** Reports top-level interface settings that Keepalived ignores or changes. The cluster needs none of their values. */
+/**
+ * Reports the settings in interface_up_down_delays, garp_group and linkbeat_interfaces that Keepalived ignores or
+ * changes. The Pacemaker cluster needs none of these settings.
+ */
 export function checkInterfaceSettings(
   blocks: readonly BoundDirective[],
   instances: readonly VrrpInstance[],
@@ -44,14 +47,17 @@ export function checkInterfaceSettings(
 }
 
 /**
- * True if a link delay is at least as long as the instance may miss adverts without a failover. Keepalived shortens
- * such a delay. It uses no delay at all if one missed advert causes a failover.
+ * True if Keepalived shortens this delay from interface_up_down_delays, because the instance would fail over before the
+ * delay ends. If one missed advert already causes a failover, Keepalived uses no delay at all.
  */
 function isLinkDelayTooLong(delayMs: number, { downTimerAdverts, advertIntervalMs }: VrrpInstance): boolean {
   return delayMs > 0 && delayMs >= (downTimerAdverts.value - 1) * advertIntervalMs.value;
 }
 
-/** Reads how long the link of each interface must be down or up before Keepalived reacts. The last entry wins. */
+/**
+ * Reads interface_up_down_delays, which says how long a link must be down or up before Keepalived reacts. If an
+ * interface is listed twice, the last line wins.
+ */
 function readLinkDelays(root: BlockContent, log: ReadingLog) {
   const delays = new Map<string, { readonly longestMs: number; readonly from: BoundDirective }>();
   for (const from of entriesOf(root, 'interface_up_down_delays')) {
@@ -69,7 +75,10 @@ function readLinkDelays(root: BlockContent, log: ReadingLog) {
   return delays;
 }
 
-/** Checks the garp_group blocks, which limit the rate of gratuitous ARPs. An interface belongs to its first group. */
+/**
+ * Reports mistakes in the garp_group blocks, which limit the rate of gratuitous ARPs. An interface that is listed in
+ * several groups belongs to the first.
+ */
 function checkGarpGroups(blocks: readonly BoundDirective[], log: ReadingLog): void {
   const taken = new Set<string>();
   for (const block of blocks) {
@@ -179,9 +188,10 @@ export interface MadeInterface {
 }
 
 /**
- * Returns the virtual interface of each instance. Default names depend on the order in the file. For ID 51, the first
- * is `vrrp.51`. If that is taken, an IPv6 instance gets `vrrp6.51`, and others get `vrrp1.51` and so on (seen with
- * 2.2.7). The function cannot detect that the host already has an interface with such a name.
+ * Returns the VMAC or ipvlan interface that Keepalived creates for each instance.
+ * Default names are assigned in file order (seen with 2.2.7). For virtual router ID 51, the first name is `vrrp.51`. If
+ * that is taken, an IPv6 instance gets `vrrp6.51`, and other instances get `vrrp1.51` and so on. The function cannot
+ * detect that the host already has an interface with such a name.
  */
 export function virtualInterfacesOf({
   instances,
@@ -226,8 +236,8 @@ function chooseUnusedInterfaceName(
 }
 
 /**
- * True if a VIP is on the instance's virtual interface. That holds even if `dev` names the base interface (seen with
- * 2.2.7).
+ * True if Keepalived puts a VIP on the VMAC or ipvlan interface of its instance. Keepalived also does so if the VIP's
+ * `dev` option names the parent interface (seen with 2.2.7).
  */
 export function isOnVirtualInterface({ device }: VirtualAddress, { interface: own }: VrrpInstance): boolean {
   return device === undefined || device === own.value;
@@ -256,7 +266,7 @@ export function dependedLinks(instance: VrrpInstance) {
   );
 }
 
-/** Returns the interface that Keepalived tracks because of a VIP, in addition to the instance's own interface. */
+/** Returns the additional interface whose link Keepalived monitors because this VIP is on it, if there is one. */
 function findLinkTrackedForAddress({ device }: VirtualAddress, instance: VrrpInstance): string | undefined {
   if (instance.tracksOwnInterface.value) return device;
   const own = instance.interface.value;

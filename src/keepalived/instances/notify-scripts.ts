@@ -31,7 +31,10 @@ export function readNotifyScripts(block: BoundDirective, inherited: ScriptUser |
   });
 }
 
-/** Reads the first line with this keyword that has a valid command. Later lines are reported as repeated. */
+/**
+ * Reads a script keyword such as notify_up or quorum_down. The first line with a valid command is used, and later lines
+ * are reported as repeated.
+ */
 export function readFirstNotifyScript(
   block: BoundDirective,
   keyword: string,
@@ -63,7 +66,7 @@ function readNotifyLine(
 ): NotifyCall | undefined {
   const { argv, rest } = readScriptCall(line.directive.text, log.release);
   if (argv.length === 0) return undefined;
-  // Releases before 1.3.0 do not accept a user after the command.
+  // Releases before 1.3.0 do not accept a user name after the command of a notify script.
   const [user, group] = isAtLeast(log.release, '1.3.0') ? rest : [];
   if (user === undefined) return { argv, user: inherited, from: line };
   // If a command with arguments is not quoted, Keepalived treats its first argument as the user.

@@ -2,7 +2,8 @@ import { reportSettingWithoutEffect } from '../words/entry-words.ts';
 import type { ReadingLog, Setting } from '../words/reading-log.ts';
 
 /**
- * Returns `value` in strict mode, and the configured setting otherwise. It warns only if Keepalived logs the override.
+ * Overrides a configured setting with `value` if the instance is in strict mode. The user gets a warning about the
+ * override only if Keepalived also logs it.
  */
 export function applyStrictMode<T>(
   given: Setting<T>,

@@ -10,16 +10,17 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { ownerPriority, readNotifyPriorityChanges, type VrrpInstance } from './vrrp-instance.ts';
 
 /**
- * True if the release has a bug that empties this whole track list when it should drop only the weighted entries (see
- * vrrp_complete_instance). The bug does not affect tracked interfaces and processes.
+ * True if this Keepalived release has a bug that drops all tracked scripts, files or BFD sessions of an instance, when
+ * it should drop only those with a weight (see vrrp_complete_instance in Keepalived's source). The bug does not affect
+ * tracked interfaces and processes.
  */
 function hasTrackListBug(list: keyof TrackLists, release: Release): boolean {
   return isAtLeast(release, '2.1.0') && !isAtLeast(release, list === 'trackScripts' ? '2.2.0' : '2.2.2');
 }
 
 /**
- * Reports the checks that Keepalived loses through a bug when it removes the weights of an instance. A check that the
- * sync group also tracks still works.
+ * Warns about the tracked scripts, files and BFD sessions that some 2.1 and 2.2 releases drop by mistake from a sync
+ * group member or an instance with priority 255. Those that the sync group also tracks still work, and get no warning.
  */
 function reportLostChecks(instance: VrrpInstance, group: SyncGroup | undefined, log: ReadingLog): void {
   for (const list of ['trackScripts', 'trackFiles', 'trackBfds'] as const) {
@@ -53,7 +54,7 @@ export function readSyncGroup(
     directive: block,
     members: [...new Set(memberLines.flatMap((line) => line.directive.words.map((word) => word.value)))],
     memberLines,
-    /** True if the weights in the members' own track entries apply. */
+    /** True if the weights in the track_* blocks of the member instances apply (sync_group_tracking_weight). */
     countsMemberWeights: own.value ? own : log.readFlagSetting(block, 'global_tracking'),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
     /** The default of notify_priority_changes for the members of the group. */
@@ -69,7 +70,10 @@ function indexGroupsByMember(groups: readonly SyncGroup[]): ReadonlyMap<string, 
   return new Map(pairs.reverse());
 }
 
-/** Applies the sync group rules that depend on the instances. They remove some groups, and some weights in others. */
+/**
+ * Returns the sync groups as Keepalived runs them. Some old releases remove a group with only one instance, and a group
+ * that contains an instance with priority 255 loses the weights in its track_* blocks.
+ */
 export function finaliseSyncGroups(
   groups: readonly SyncGroup[],
   instances: readonly VrrpInstance[],
@@ -85,7 +89,8 @@ export function finaliseSyncGroups(
   return kept.map((group) => {
     const owner = group.members.find((name) => owners.has(name) && groupOf.get(name) === group);
     if (owner === undefined) return group;
-    // Weights cannot change the priority 255 of an address owner, so the group's track entries get weight 0.
+    // Weights cannot change the priority 255 of an address owner. If a sync group contains such an instance, everything
+    // that the group tracks gets weight 0.
     const resetWeightToZero = (entry: TrackEntry): TrackEntry => {
       if (entry.weight === 0) return entry;
       log.reportLine(entry.from, keepalivedFindings.valueNotUsed, {
@@ -142,11 +147,13 @@ function isSyncGroupKept(group: SyncGroup, names: ReadonlySet<string>, log: Read
 }
 
 /**
- * Applies the settings of the sync groups to their instances, and removes the weights that Keepalived ignores. It
- * ignores the weights of an address owner, and of the members of a group without sync_group_tracking_weight.
- * In those instances, a tracked file with the default weight 1 gets weight 0. Other weighted files and BFD sessions are
- * dropped. Processes keep their weights. Interfaces keep theirs since 2.0 (measured with 2.2.7), and get weight 0 up to
- * 1.4 (measured with 1.3.9).
+ * Applies the settings of the sync groups to their instances, and removes the weights that Keepalived ignores.
+ * Keepalived ignores weights in an instance with priority 255, and in the members of a sync group without
+ * sync_group_tracking_weight. In those instances:
+ * - A tracked file with the default weight 1 gets weight 0.
+ * - Other weighted files and weighted BFD sessions are no longer tracked.
+ * - Tracked processes keep their weights.
+ * - Tracked interfaces keep their weights since 2.0 (measured with 2.2.7), and get weight 0 up to 1.4 (with 1.3.9).
  */
 export function applySyncGroupSettings(
   instances: readonly VrrpInstance[],
@@ -172,7 +179,8 @@ export function applySyncGroupSettings(
       entries.flatMap((entry) => removeIgnoredWeight(entry, hard, { reason, group, log }));
     const removeFileWeight = (entry: TrackEntry) => {
       if (entry.weight !== 1) return removeWeights([entry]);
-      // If the release loses the tracked file altogether, a warning about its changed weight would be misleading.
+      // Some releases stop tracking this file because of a bug. A warning that the file's weight changes to 0 would be
+      // misleading for those releases.
       return hasTrackListBug('trackFiles', log.release)
         ? [{ ...entry, weight: 0 }]
         : removeWeights([entry], fileWeightResetMessage);
@@ -201,7 +209,10 @@ const linkWeightResetMessage = {
   help: 'write weight 0; or add global_tracking to the group, which uses the weight',
 };
 
-/** @param hard - The message to use if the entry stays with weight 0. If it is undefined, the entry is dropped. */
+/**
+ * Handles a line of a track_* block whose weight Keepalived ignores. The line either gets weight 0 or is dropped.
+ * @param hard - The text of the warning if the line gets weight 0. If it is undefined, the line is dropped.
+ */
 function removeIgnoredWeight(
   entry: TrackEntry,
   hard: typeof fileWeightResetMessage | undefined,

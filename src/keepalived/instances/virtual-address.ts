@@ -65,11 +65,11 @@ export function readVirtualAddress(
     noPrefixRoute: flags.has('noprefixroute'),
     // Releases up to 1.4 never track the interface of an address, so they behave as if no_track were set.
     noTrack: flags.has('no_track') || !isAtLeast(log.release, '2.0.0'),
-    /** The rarely used options of the entry, as they are written in the configuration. */
+    /** The rarely used options of the VIP, such as `home` or `autojoin`, as they are written in the configuration. */
     unusual: ['home', '-nodad', 'mngtmpaddr', 'autojoin', 'use_vmac', 'peer'].flatMap((name) =>
       flags.has(name) ? name : values.has(name) ? `${name} ${getOptionValue(name)}` : [],
     ),
-    /** The track_group that the entry names. Only static addresses can have one. */
+    /** The value of the address's track_group option, which is valid only in static_ipaddress. */
     trackGroup: getOptionValue('track_group'),
     /** True if the address has its own virtual MAC interface. */
     usesVmac: flags.has('use_vmac'),
@@ -79,8 +79,8 @@ export function readVirtualAddress(
 }
 
 /**
- * Returns how long the kernel prefers an IPv6 address as a source address. Undefined means forever, and is also
- * returned for IPv4. A /128 address is never preferred unless its entry sets preferred_lft (seen with 2.2.7).
+ * Returns the preferred_lft of an IPv6 VIP, which is how long the kernel prefers it as a source address. The default
+ * for a /128 address is 0 (seen with 2.2.7). Returns undefined for an unlimited time, and for IPv4.
  */
 export function preferredLifetime({
   address,
@@ -92,9 +92,9 @@ export function preferredLifetime({
 }
 
 /**
- * True if the kernel never assigns this address to an interface. It ignores 0.0.0.0. It refuses ::, ::1 outside lo, and
- * IPv6 multicast addresses without autojoin. Keepalived still announces such an entry and tracks its link (seen with
- * 2.2.7).
+ * True if the kernel never assigns this address to an interface. Such addresses are 0.0.0.0, ::, ::1 outside lo, and
+ * IPv6 multicast addresses without autojoin. Keepalived still announces such a VIP and monitors its interface (seen
+ * with 2.2.7).
  */
 export function isUnassignable({ address, device, unusual }: VirtualAddress): boolean {
   if (address.value === 0n) return true;
@@ -103,7 +103,10 @@ export function isUnassignable({ address, device, unusual }: VirtualAddress): bo
   return isMulticast(address, 'any') && !unusual.includes('autojoin');
 }
 
-/** Computes the broadcast address. `+` sets all host bits and `-` clears them. A /31 or /32 network has none. */
+/**
+ * Resolves the `brd` option of a VIP. `brd +` sets all host bits of the address and `brd -` clears them. With a /31 or
+ * /32 prefix, these two give no broadcast address.
+ */
 function resolveBroadcastAddress(
   text: string | undefined,
   { value }: IpAddress,
@@ -116,8 +119,8 @@ function resolveBroadcastAddress(
 }
 
 /**
- * Reads the options after the address, and returns their values and flags. If Keepalived drops the whole entry, returns
- * the reason as a string. Only a static address may name a track_group.
+ * Parses the options that follow an IP address, such as `dev` and `label`. If an invalid option makes Keepalived drop
+ * the address, returns the reason as a string. The option track_group is valid only in static_ipaddress.
  */
 function readAddressOptions(
   { directive }: BoundDirective,
@@ -142,7 +145,7 @@ function readAddressOptions(
         const isSecond = values.has(name);
         if (!isSecond && trackGroups.includes(value.value)) values.set(name, value);
         else reportInvalidOptionValue(name, value, log);
-        // Keepalived stops reading the entry at a second track_group.
+        // If a static address has a second track_group option, Keepalived ignores the rest of the line.
         if (isSecond) break;
       } else {
         const problem = storeOptionValue(values, name, value, address, log);
@@ -153,7 +156,10 @@ function readAddressOptions(
   return { values, flags };
 }
 
-/** Stores the value of an option if it is valid. Returns the reason if the value makes Keepalived drop the entry. */
+/**
+ * Validates and stores the value of a VIP option such as `dev` or `label`. If the value makes Keepalived drop the VIP,
+ * returns the reason.
+ */
 function storeOptionValue(
   values: Map<string, Word>,
   option: string,
@@ -180,7 +186,7 @@ function storeOptionValue(
     if (scope === undefined) reportInvalidOptionValue(option, word, log);
     else if (!isIpv6) values.set('scope', { ...word, value: scope });
   } else if (option === 'peer') {
-    // Keepalived uses the first valid peer.
+    // If a VIP has several `peer` options, Keepalived uses the first valid one.
     if (values.has('peer') || parseIpAddress(text)?.family !== address.family) {
       reportInvalidOptionValue(option, word, log);
     } else values.set('peer', word);
@@ -212,8 +218,8 @@ function reportInvalidOptionValue(option: string, word: Word, log: ReadingLog, i
 }
 
 /**
- * Reports a prefix length or broadcast address in an entry with a peer. A point-to-point address has neither, and 2.2.7
- * logs this regardless of the order of the options.
+ * Warns that a VIP with the `peer` option is a point-to-point address, so its prefix length or broadcast address is not
+ * used. Keepalived 2.2.7 logs this regardless of the order of the options.
  */
 function reportUnusedWithPeer(
   word: Word,

@@ -24,7 +24,7 @@ export function readVirtualInterface(facts: InstanceFacts) {
       'a unicast instance without an interface cannot have a virtual interface',
       log,
     );
-  /** True if adverts are sent from the base interface instead of the virtual one. */
+  /** True if adverts are sent from the parent interface instead of the VMAC interface (vmac_xmit_base). */
   const sendsFromBase = vmacs.length > 0 && resolveVmacXmitBase(base, from, facts);
   for (const repeat of repeats) log.reportRepeatedLine(repeat, from, 'use_ipvlan');
   const read = ipvlan ? readIpvlan(ipvlan, facts) : readVmac(vmacs, facts);
@@ -53,7 +53,8 @@ function resolveVmacXmitBase(
 interface VirtualInterfaceOptions {
   readonly kind: 'vmac' | 'ipvlan';
   /**
-   * The name of the interface. If it is undefined, Keepalived builds one from vmac_prefix and the virtual router ID.
+   * The name of the VMAC or ipvlan interface. If it is undefined, Keepalived builds a name from vmac_prefix and the
+   * virtual router ID.
    */
   name?: string | undefined;
   /**
@@ -118,7 +119,7 @@ function readIpvlan(line: BoundDirective, facts: InstanceFacts): VirtualInterfac
   const { log, family } = facts;
   const read: VirtualInterfaceOptions = { kind: 'ipvlan' };
   for (const word of getInterfaceArguments(line, facts)) {
-    // A word is an address only if its optional prefix length is valid. Any other word is an interface name.
+    // An argument of use_ipvlan that is neither a mode nor a valid ADDRESS[/PREFIX] is the name of the interface.
     const [, text = '', length] = /^([^/]*)(?:\/(\d+))?$/.exec(word) ?? [];
     const address = parseIpAddress(text);
     if (word === 'bridge' || word === 'private' || word === 'vepa') {

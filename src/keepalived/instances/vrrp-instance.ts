@@ -32,14 +32,17 @@ import { readNotifyScripts } from './notify-scripts.ts';
 import { applyStrictMode } from './strict-mode.ts';
 import { readVirtualInterface } from './virtual-mac.ts';
 
-/** The priority of the address owner. Weights never change it. */
+/**
+ * The priority that marks a node as the VRRP address owner. The weights of tracked checks never change this priority.
+ */
 export const ownerPriority = 255;
 
 /** Reads the instance settings that do not affect the election, such as accept mode and notifications. */
 function readNonElectionSettings(facts: InstanceFacts, hasVirtualInterface: boolean) {
   const { block, log, globals } = facts;
   const [from] = childrenNamed(block, 'notify_deleted');
-  // The following values are not used. They are read only to report repeated lines and invalid values.
+  // The migration does not need the following instance settings. They are read only to report repeated lines and
+  // invalid values.
   log.findFlagLine(block, 'linkbeat_use_polling');
   log.readLastSetting(block, 'debug', 0, readLenientInteger);
   log.readLastSetting(block, 'skip_check_adv_addr', false, readSkipCheckAdvAddr);
@@ -55,7 +58,10 @@ function readNonElectionSettings(facts: InstanceFacts, hasVirtualInterface: bool
       ? readPromoteSecondaries(facts)
       : log.readFlagSetting(block, 'promote_secondaries'),
     smtpAlert: log.readLastSetting(block, 'smtp_alert', globals.smtpAlert.value, readBoolean),
-    /** The instance's own notify_priority_changes. If it is not set, the sync group or global_defs decides. */
+    /**
+     * The notify_priority_changes setting of the instance. Without it, the value of the sync group or global_defs
+     * applies.
+     */
     notifiesPriorityChanges: readNotifyPriorityChanges(block, log),
     /** True if Keepalived reports DELETED instead of FAULT when a reload removes the instance. */
     notifiesDeleted,
@@ -105,8 +111,8 @@ type State = 'MASTER' | 'BACKUP';
 
 /**
  * Reads the state, priority and preemption settings of an instance, which depend on each other.
- * @param startsByAdvert - True if AH authentication makes a node wait for an advert before it becomes master. Since
- * 2.0.0, that applies to every node except the address owner.
+ * @param startsByAdvert - True if the instance must start as BACKUP and wait for an advert, because it uses AH
+ * authentication with Keepalived 2.0.0 or later. An instance with priority 255 still starts as MASTER.
  */
 function readElectionSettings(
   block: BoundDirective,
@@ -116,7 +122,8 @@ function readElectionSettings(
 ) {
   const written = readState(block, log);
   const priority = readPriority(block, written?.value, log);
-  // By default, only the address owner starts as MASTER. Strict mode and AH authentication enforce this rule.
+  // Without a `state` line, an instance starts as MASTER only if it has priority 255. Strict mode applies this rule
+  // despite any `state` line, and AH authentication applies it despite `state MASTER`.
   const derived: State = priority.value === ownerPriority ? 'MASTER' : 'BACKUP';
   const isOverruled = strict || (startsByAdvert && written?.value === 'MASTER');
   const isKept = written && (!isOverruled || written.value === derived);
@@ -131,8 +138,8 @@ function readElectionSettings(
 }
 
 /**
- * Reads the initial state. `state BACKUP` does not override an earlier `state MASTER`. An invalid word means BACKUP,
- * and since 2.0 it does override MASTER.
+ * Reads the `state` lines of an instance. `state BACKUP` does not override an earlier `state MASTER`. An invalid value
+ * means BACKUP, but since 2.0 such a line does override an earlier `state MASTER`.
  */
 function readState(block: BoundDirective, log: ReadingLog): Setting<State> | undefined {
   let state: Setting<State> | undefined;
@@ -190,9 +197,9 @@ function readPriority(block: BoundDirective, state: State | undefined, log: Read
 }
 
 /**
- * Reads nopreempt and preempt_delay. Since 2.0.0, Keepalived disables both on a node with state MASTER. Earlier
- * releases apply them there, except at startup, when the node takes the VIPs at once (tested with 1.3.9 and 1.4.5). An
- * address owner always preempts.
+ * Reads nopreempt and preempt_delay. An instance with priority 255 always preempts.
+ * Since 2.0.0, Keepalived ignores both keywords in an instance with state MASTER. Earlier releases ignore them in such
+ * an instance only at startup, when the node takes the VIPs at once (tested with 1.3.9 and 1.4.5).
  */
 function readPreemption(
   block: BoundDirective,
@@ -368,14 +375,14 @@ export function readVrrpInstance(block: BoundDirective, context: InstanceContext
     virtualInterface,
     /** True if VIPs on other interfaces get their own virtual MAC interfaces. */
     usesVmacForAddresses: log.readFlagSetting(block, 'use_vmac_addr'),
-    /** True if strict mode enforces the VRRP standard. Without strict_mode, the global vrrp_strict line applies. */
+    /** True if the instance runs in strict mode. Without a strict_mode line, vrrp_strict in global_defs decides. */
     strict: strictMode.from ? strictMode : { ...globals.strict, value: strict },
     advertIntervalMs: readAdvertInterval(facts),
     downTimerAdverts: applyStrictMode(downTimer, 3, facts),
     tracksOwnInterface: { value: !untracked, from: untracked },
     /**
-     * True if a VIP on the instance's interface overrides dont_track_primary. Keepalived 2.0.20 fixed that bug
-     * (vrrp.c).
+     * True for releases before 2.0.20, in which dont_track_primary has no effect if a VIP is on the instance's
+     * interface (a bug in Keepalived's vrrp.c).
      */
     addressesTrackOwnInterface: !isAtLeast(log.release, '2.0.20'),
     ...readTrackLists(block, definitions, createTrackInterfaceResolver(block, log), log),
@@ -416,8 +423,8 @@ function readAdvertInterval({ block, version, log }: InstanceFacts): Setting<num
 }
 
 /**
- * Returns a function that checks an entry of track_interface and gives its default weight. Since 2.0.0, Keepalived
- * ignores an entry for the instance's own interface. Earlier releases track it like any other (tested with 1.3.9 and
+ * Returns a function that validates a line of track_interface and returns its default weight. Since 2.0.0, Keepalived
+ * ignores a line that names the instance's own interface. Earlier releases accept such a line (tested with 1.3.9 and
  * 1.4.5).
  */
 function createTrackInterfaceResolver(block: BoundDirective, log: ReadingLog): DefaultWeight {

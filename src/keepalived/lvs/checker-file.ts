@@ -10,7 +10,10 @@ import { argumentsOf, type BoundDirective, childrenNamed } from '../words/bound-
 export interface SyncDaemon {
   readonly directive: BoundDirective;
   readonly interface: string;
-  /** The VRRP instance whose state selects the sending or receiving thread. If it is undefined, both always run. */
+  /**
+   * The VRRP instance whose state decides whether the IPVS sync daemon sends or receives connections. Without an
+   * instance, the daemon does both.
+   */
   readonly instance: string | undefined;
   /** The options `id`, `maxlen`, `port`, `ttl` and `group`, with their values as written in the configuration. */
   readonly options: readonly (readonly [string, string])[];
@@ -42,7 +45,7 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
     if (word === 'inst') instance ??= value;
     else if (optionNames.includes(word)) options.push([word, value]);
     else {
-      // In the old positional syntax, the instance name comes first and the id second.
+      // The old syntax of lvs_sync_daemon has no option names: `lvs_sync_daemon INTERFACE INSTANCE ID`.
       if (index === 0) instance = word;
       else if (index === 1) options.push(['id', word]);
       continue;
@@ -53,8 +56,8 @@ export function readSyncDaemon({ directives, instances }: NodeConfiguration): Sy
 }
 
 /**
- * Builds an lvs_sync_daemon line without an instance, which makes the checker process run both sync threads. The kernel
- * allows a node to send and receive at the same time. Returns no line if the release is too old for this.
+ * Builds an lvs_sync_daemon line that names no VRRP instance. With such a line, the node both sends and receives IPVS
+ * connections, which the kernel allows. Returns no line if the Keepalived release requires an instance.
  */
 function buildStandaloneSyncDaemonLine(
   daemon: SyncDaemon,
@@ -66,7 +69,10 @@ function buildStandaloneSyncDaemonLine(
   return [buildDirective(daemon.directive.directive, ['lvs_sync_daemon', daemon.interface, ...options])];
 }
 
-/** Returns the options of the sync daemon. If they have no `id`, the virtual router ID of its instance is added. */
+/**
+ * Returns the options of lvs_sync_daemon. If `id` is missing, it is set to the virtual router ID of the VRRP instance
+ * that the line names.
+ */
 export function syncOptions(
   { instance, options }: SyncDaemon,
   instances: NodeConfiguration['instances'],
@@ -76,26 +82,32 @@ export function syncOptions(
   return hasId || !its ? options : [...options, ['id', String(its.virtualRouterId.value)]];
 }
 
-/** The file that is included in place of the SSL key password, because kp2pcm must never write a password. */
+/**
+ * The path of the file that holds the SSL key password. The generated keepalived.conf includes this file, because
+ * kp2pcm must never write a password.
+ */
 export const checkerSecretFile = '/etc/keepalived/keepalived-checker.secret';
 
 /** A generated keepalived.conf for a Keepalived that runs only health checks and load balancing, without VRRP. */
 export type CheckerFile = NonNullable<ReturnType<typeof checkerFile>>;
 
-/** Records which lines of the original configuration were copied into the checker's file, and which were not. */
+/** Records which lines of the original configuration were copied into the generated LVS-only keepalived.conf. */
 interface CopiedLines {
   /** The lines that were copied unchanged, including the lines inside blocks. */
   readonly kept: Set<BoundDirective>;
-  /** The line with the SSL key password. An include of the secret file replaces it. */
+  /** The `password` line of the SSL block. The generated file has an include of `checkerSecretFile` in its place. */
   password?: BoundDirective;
-  /** The lines that were left out, because they contain another password or cannot be written as valid syntax. */
+  /**
+   * The lines that were not copied, because they contain a password other than that of the SSL key, or cannot be
+   * written as valid syntax.
+   */
   readonly unwritable: BoundDirective[];
 }
 
 /**
- * Builds the checker's keepalived.conf from the lines that the load balancer needs, in their original order.
- * Definitions and conditions are resolved. VRRP settings and unknown keywords are removed. Returns undefined if the
- * configuration has no virtual server.
+ * Builds a keepalived.conf that runs only the load balancer and its health checks, without VRRP. The lines keep their
+ * original order, with $NAME definitions and @ conditions resolved and unknown keywords removed. Returns undefined if
+ * the configuration has no virtual server.
  */
 export function checkerFile(configuration: NodeConfiguration) {
   if (configuration.virtualServers.length === 0) return undefined;
@@ -107,7 +119,7 @@ export function checkerFile(configuration: NodeConfiguration) {
     if (root.verdict) return [];
     const keyword = root.directive.words[0].value;
     if (keyword !== 'global_defs') {
-      // Keywords that control the whole daemon, such as its network namespace, are copied too.
+      // Top-level keywords that affect all of Keepalived, such as net_namespace, are also copied to the LVS-only file.
       const isOfParent = readByParentOnly.has(keyword) || keyword === 'child_wait_time';
       return roots.has(root) || isOfParent ? copyDirective(root, root, configuration, copied) : [];
     }
@@ -133,7 +145,8 @@ export function checkerFile(configuration: NodeConfiguration) {
     { indent: statements.some(hasLongLine) ? '' : '    ' },
   );
   return {
-    // The printer cannot write include lines, so a placeholder word is replaced with the include here.
+    // `printConfiguration` cannot write include lines. The include of the SSL password file is therefore printed as a
+    // placeholder word, which is replaced here.
     text: text.replace(new RegExp(`^( *)${secretPlace}$`, 'm'), `$1include ${checkerSecretFile}`),
     /** The original sync daemon line, if it was rewritten to run without a VRRP instance. */
     rewritten: sync.length > 0 ? daemon?.directive : undefined,
@@ -141,7 +154,10 @@ export function checkerFile(configuration: NodeConfiguration) {
   };
 }
 
-/** Copies a line and all lines of its block that Keepalived reads. `root` is the top-level block that contains it. */
+/**
+ * Copies a line into the LVS-only keepalived.conf, together with those lines of its block that Keepalived reads. `root`
+ * is the top-level block that contains the line.
+ */
 function copyDirective(
   bound: BoundDirective,
   root: BoundDirective,
@@ -149,7 +165,8 @@ function copyDirective(
   copied: CopiedLines,
 ): Directive[] {
   const { directive, kind, spec, children, verdict } = bound;
-  // Ignored lines without a block are copied too, because even an overridden or invalid line can affect a setting.
+  // A single line is copied even if it is overridden or invalid, because such a line can still affect a setting. Blocks
+  // that Keepalived ignores are left out.
   const isBlock = kind === 'keyword' && spec !== undefined && spec.body !== 'nothing';
   if (verdict || (isBlock && configuration.ignored.has(bound))) return [];
   const { block: _, ...line } = directive;
@@ -167,7 +184,10 @@ function copyDirective(
   return [isBlock ? attachBlock(line, inside) : line];
 }
 
-/** The placeholder for the include of the secret file. It is not a keyword, so no copied line can be equal to it. */
+/**
+ * The placeholder word that is later replaced with the include of the SSL password file. The word is not a Keepalived
+ * keyword, so it cannot collide with a line from the user's configuration.
+ */
 const secretPlace = 'kp2pcm_secret';
 
 /** Returns the top-level blocks that the load balancer and its health checks need. */
@@ -200,7 +220,10 @@ function buildDirective(
   return { kind: 'directive', words, text: joinWordsIntoLine(words), span };
 }
 
-/** True if the line can be printed. That depends on how often Keepalived strips comments in its top-level block. */
+/**
+ * True if the line can be written to a keepalived.conf so that Keepalived reads the same words again. The answer
+ * depends on the top-level block `root`, because Keepalived strips comments more often in some blocks.
+ */
 function isPrintableDirective(directive: Directive, root: Directive): boolean {
   try {
     printConfiguration({ kind: 'configuration', statements: [attachBlock(root, [directive])] });
@@ -222,9 +245,9 @@ function hasLongLine(statement: Statement): boolean {
 }
 
 /**
- * The keywords of global_defs that affect the checker process. The list follows the source of 2.2.7, and was checked
- * against Keepalived's configuration dump. The other keywords affect only VRRP, except for startup_script and
- * shutdown_script. Those two are translated with the VIPs, and must not run twice.
+ * The global_defs keywords that are copied to the LVS-only keepalived.conf, because they affect Keepalived's checker
+ * process (according to the source and the configuration dump of 2.2.7).
+ * startup_script and shutdown_script are left out on purpose. They are translated with the VIPs and must not run twice.
  */
 const checkerGlobals: ReadonlySet<string> = new Set(
   `

@@ -33,7 +33,10 @@ import type { CheckDefaults, ServerContext } from './virtual-service.ts';
 
 /** The longest connect_timeout, which Keepalived stores as a 32-bit number of microseconds. */
 const longestConnectMs = 4_294_967.295;
-/** The limit for other times, which Keepalived stores as 64-bit numbers of microseconds. No real value reaches it. */
+/**
+ * The upper limit for health check times other than connect_timeout. Keepalived stores them as 64-bit numbers of
+ * microseconds, so no realistic value reaches the limit.
+ */
 const longestMs = 1e16;
 const microsecondMs = 0.001;
 
@@ -68,7 +71,10 @@ export function readCheckDefaults(
   };
 }
 
-/** The retry defaults of the health checks that differ from the usual ones. A missing `delayMs` means delay_loop. */
+/**
+ * The default retry count and retry delay of each health check type that does not use 1 retry after 1 second. If
+ * `delayMs` is missing, the retry delay is the value of delay_loop.
+ */
 const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly delayMs?: number }>> = {
   HTTP_GET: { retry: 1, delayMs: 3000 },
   SSL_GET: { retry: 1, delayMs: 3000 },
@@ -77,8 +83,8 @@ const retryOfKind: Readonly<Record<string, { readonly retry: number; readonly de
 };
 
 /**
- * Reads the timing and retries of a health check. Missing settings come from its server, then from the defaults for its
- * kind.
+ * Reads the timing and retry settings of a health check. A missing setting is inherited from the real server, or else
+ * gets the default for this type of health check.
  */
 function readCheckTiming(block: BoundDirective, server: CheckDefaults, log: ReadingLog) {
   const kind = retryOfKind[block.directive.words[0].value] ?? { retry: 1, delayMs: 1000 };
@@ -127,8 +133,8 @@ function readConnection(
 }
 
 /**
- * Reads the connect_ip and bindto lines. Keepalived clears an address that is invalid, or whose family differs from
- * that of the other address.
+ * Reads the connect_ip and bindto lines of a health check. Keepalived discards an invalid address, and an address that
+ * would mix IPv4 and IPv6 between the two settings.
  */
 function readConnectAndBindAddresses(
   block: BoundDirective,
@@ -154,7 +160,10 @@ function readInterfaceName(bound: BoundDirective): Reading<string | undefined> {
   return name.length > 15 ? { problem: 'longer than 15 characters' } : { value: name };
 }
 
-/** True if Keepalived keeps a health check with this connection. It drops a link-local address without bind_if. */
+/**
+ * Returns false and warns if Keepalived drops a health check because it connects to a link-local address without
+ * bind_if.
+ */
 function checkLinkLocalConnection(connection: Connection, checker: BoundDirective, log: ReadingLog): boolean {
   const { address, bindInterface } = connection;
   if (!address || !isLinkLocal(address) || bindInterface !== undefined) return true;
@@ -178,7 +187,10 @@ function dropChecker(checker: BoundDirective, problem: string, log: ReadingLog):
 function readHttpRequests(block: BoundDirective, log: ReadingLog) {
   const requests = {
     httpProtocol: log.readLastSetting(block, 'http_protocol', '1.0', readHttpProtocol).value,
-    /** The Host header. If it is undefined, Keepalived uses that of the real or virtual server, or else the address. */
+    /**
+     * The Host header of the HTTP check. If it is undefined, Keepalived uses the virtualhost of the real or virtual
+     * server, or else the IP address.
+     */
     virtualHost: readNameArgument(block, 'virtualhost', log),
     enableSni: log.readLastSetting(block, 'enable_sni', false, readBoolean).value,
     fastRecovery: log.readLastSetting(block, 'fast_recovery', false, readBoolean).value,
@@ -345,7 +357,7 @@ function readRegexOptions(block: BoundDirective, log: ReadingLog): readonly stri
 interface CheckerContext extends ServerContext {
   readonly defaults: CheckDefaults;
   readonly destination: ServerAddress;
-  /** The connect_timeout that is in effect at the line of the health check. */
+  /** The connect_timeout that a health check inherits, which depends only on the lines above the check. */
   readonly connectTimeoutMs: number;
 }
 
@@ -373,7 +385,10 @@ export function readCheckers(block: BoundDirective, context: CheckerContext): Ch
   });
 }
 
-/** Reads one health check. `followed` has the BFD sessions that earlier checks of the same server use. */
+/**
+ * Reads one health check block of a real server. `followed` holds the names of the BFD sessions that earlier BFD_CHECK
+ * blocks of this server use.
+ */
 function readChecker(directive: BoundDirective, followed: Set<string>, context: CheckerContext) {
   const { defaults, destination, log } = context;
   const readNetworkCheck = <Kind extends string>(kind: Kind) => ({
@@ -408,8 +423,8 @@ function readChecker(directive: BoundDirective, followed: Set<string>, context: 
 }
 
 /**
- * Reads an SMTP_CHECK. It yields one check for each host block, and one for its own connection settings if it has any
- * or has no host block.
+ * Reads an SMTP_CHECK, and returns one health check for each `host` block in it. One more check is returned if the
+ * SMTP_CHECK has connection settings outside the `host` blocks, or has no `host` block.
  */
 function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   const { defaults, destination, connectTimeoutMs, log } = context;
@@ -432,19 +447,20 @@ function readSmtpChecks(block: BoundDirective, context: CheckerContext) {
   );
   const connections: Connection[] = [];
   if (hosts.length === 0 || saysWhere) {
-    // Keepalived fills in the server's address last, so it accepts a bindto of either address family here.
+    // In an SMTP_CHECK without connect_ip, Keepalived accepts a bindto address of either family, even if the real
+    // server has the other family.
     const own = {
       ...given,
       address: given.address ?? destination.address,
       port: given.port || destination.port,
       connectTimeoutMs: given.connectTimeoutMs === notSaid ? connectTimeoutMs : given.connectTimeoutMs,
     };
-    // If the SMTP_CHECK's own connection is invalid, Keepalived drops the whole check with all its hosts.
+    // If the connection settings outside the `host` blocks are invalid, Keepalived drops the whole SMTP_CHECK.
     if (!checkLinkLocalConnection(own, block, log)) return [];
     connections.push(own);
   }
   for (const host of hosts) {
-    // In 2.2.7, a host block does not inherit connect_timeout, so its default is 0.
+    // In 2.2.7, a `host` block of an SMTP_CHECK does not inherit connect_timeout, so its default is 0.
     const connection = readConnection(host, destination, 0, log);
     if (checkLinkLocalConnection(connection, host, log)) connections.push(connection);
   }
@@ -462,7 +478,7 @@ function readDnsQuery(block: BoundDirective, log: ReadingLog) {
     const text = argumentOf(line);
     return text.includes('..') || /^\../.test(text) ? { problem: 'it has an empty label' } : { value: text };
   });
-  /** An empty name stands for the DNS root. */
+  /** The name that the DNS_CHECK queries. An empty name stands for the DNS root. */
   return { recordType, name: name ?? '' };
 }
 
@@ -487,7 +503,7 @@ function readMiscCheck(block: BoundDirective, { defaults, destination, scriptUse
     directive: block,
     argv,
     ...readCheckTiming(block, defaults, log),
-    /** The time allowed for the command. 0 means the delay_loop of the virtual server. */
+    /** The timeout of the MISC_CHECK command. With 0, the delay_loop of the virtual server is the timeout. */
     timeoutMs: log.readLastSetting(block, 'misc_timeout', 0, readLenientInteger).value * 1000,
     /** True if the exit code of the command sets the weight of the real server. */
     dynamic: log.findFlagLine(block, 'misc_dynamic') !== undefined,
@@ -517,7 +533,10 @@ function readFileCheck(block: BoundDirective, { files, log }: CheckerContext) {
   };
 }
 
-/** The factor for the number in a tracked file. With weight 0, any number other than 0 is a failure. */
+/**
+ * The weight of a FILE_CHECK, by which the number in the tracked file is multiplied. With weight 0, any number other
+ * than 0 is a failure.
+ */
 type FileWeight = Pick<TrackedFile, 'weight' | 'reverse'>;
 
 const largestWeight = 2_147_483_647;
@@ -565,25 +584,28 @@ function readUdpPayloadAndReply(block: BoundDirective, log: ReadingLog) {
     });
   }
   return {
-    /** The bytes to send, in hexadecimal. If it is undefined, an empty packet is sent. */
+    /** The bytes that the UDP_CHECK sends, in hexadecimal. Without a payload, the check sends an empty packet. */
     payload: log.readLastSetting<string | undefined>(block, 'payload', undefined, (bound) =>
       argumentsOf(bound).length === 0 ? { problem: 'it has no bytes' } : readHexBytes(bound, false),
     ).value,
-    /** The required reply, if any. It must begin with `pattern`, which is hexadecimal with x for any digit. */
+    /**
+     * The reply that the UDP_CHECK requires, if any. The reply must begin with the hexadecimal `pattern`, in which x
+     * matches any digit.
+     */
     reply: isRequired ? { pattern, minLength, maxLength } : undefined,
   };
 }
 
 /**
- * Parses hexadecimal bytes, which may be separated by spaces. A single digit before a space is a whole byte. In a
- * pattern, x matches any digit.
+ * Parses the hexadecimal bytes after `payload` or `require_reply`. Spaces may separate the bytes, and a single digit
+ * before a space is a whole byte. In require_reply, x matches any digit.
  */
 function readHexBytes(bound: BoundDirective, isPattern: boolean): Reading<string | undefined> {
   const text = argumentsOf(bound).join(' ').toLowerCase();
   const bytes = (text.match(/[^ \t][^ ]?/g) ?? []).map((digits) => digits.padStart(2, '0')).join('');
   if ((isPattern ? /[^0-9a-fx]/ : /[^0-9a-f]/).test(bytes))
     return { problem: `'${text}' is not hexadecimal`, instead: undefined, shown: 'nothing' };
-  // Keepalived uses 0xff as its marker for an invalid digit, so it rejects a value whose last byte is ff.
+  // Keepalived rejects hexadecimal bytes that end in ff, because its parser uses 0xff to signal an invalid digit.
   const problem = bytes === '' ? 'it has no bytes' : bytes.endsWith('ff') ? 'its last byte is ff' : undefined;
   return problem === undefined ? { value: bytes } : { problem, instead: undefined, shown: 'nothing' };
 }

@@ -48,7 +48,10 @@ function readTunnel(words: readonly string[]): Tunnel | string {
   return { type, port, checksum };
 }
 
-/** Returns the forwarding method after the lb_kind and lvs_method lines of a block have been applied to `before`. */
+/**
+ * Returns the forwarding method (NAT, DR or TUN) that the lb_kind and lvs_method lines of a block set. Without such a
+ * line, returns the inherited method `before`.
+ */
 export function resolveForwardingMethod(
   block: BlockContent,
   before: Forwarding | undefined,

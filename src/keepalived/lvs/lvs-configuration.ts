@@ -20,7 +20,7 @@ export function readLvs(
   const virtualServerGroups = childrenNamed({ children: blocks }, 'virtual_server_group').flatMap(
     (block) => readVirtualServerGroup(block, log) ?? [],
   );
-  // If two groups have the same name, Keepalived uses the first.
+  // If two virtual_server_group blocks have the same name, Keepalived uses the first.
   const groups = new Map([...virtualServerGroups].reverse().map((group) => [group.name, group]));
   const allFiles = new Map([...definitions.trackFiles.values()].map((file) => [file.directive, file]));
   const allSessions = new Map(definitions.bfdInstances.map((bfd) => [bfd.directive, bfd]));
@@ -38,7 +38,7 @@ export function readLvs(
   return { virtualServers, virtualServerGroups, sslClient: readSslClient(blocks, log) };
 }
 
-/** Reads the mail default for health checks. smtp_alert_checker takes precedence over the general smtp_alert. */
+/** Reads whether health checks send alert mails by default. In global_defs, smtp_alert_checker overrides smtp_alert. */
 function readSmtpAlert(blocks: readonly BoundDirective[], log: ReadingLog): boolean | undefined {
   const globals = childrenNamed({ children: blocks }, 'global_defs').flatMap(({ children }) => children);
   const readGlobalBoolean = (keyword: string) =>

@@ -24,10 +24,13 @@ import type { CheckDefaults, Forwarding, Protocol, ServerContext, Service } from
 /** The settings that a real server inherits from its virtual server and from the rest of the file. */
 interface RealServerContext extends ServerContext {
   readonly inherited: CheckDefaults & { readonly weight: number; readonly inhibitOnFailure: boolean };
-  /** The virtual server's forwarding method at the line of the real server. `forwarding` is its final method. */
+  /**
+   * The forwarding method that the virtual_server sets above the real_server block. In contrast, `forwarding` also
+   * takes later lines into account.
+   */
   readonly methodBefore: Forwarding | undefined;
   readonly forwarding: Forwarding | undefined;
-  /** The connect_timeout that is in effect at the line of the real server. */
+  /** The connect_timeout that the virtual_server sets above the real_server block. */
   readonly connectTimeoutMs: number;
 }
 
@@ -43,8 +46,8 @@ function readRealServer(block: BoundDirective, address: ServerAddress, context: 
     forwarding:
       resolveForwardingMethod(block, context.methodBefore, log) ?? context.forwarding ?? forwardingDefault,
     /**
-     * The server gets no new connections above the upper threshold, until it falls below the lower one. 0 means no
-     * limit.
+     * The connection limit of the real server (uthreshold), or 0 for no limit. A server that exceeds the limit gets no
+     * new connections until their number falls below lthreshold.
      */
     upperThreshold: log.readLastSetting(block, 'uthreshold', 0, readLenientInteger).value,
     lowerThreshold: log.readLastSetting(block, 'lthreshold', 0, readLenientInteger).value,
@@ -71,7 +74,7 @@ function readSnmpName(block: BoundDirective, log: ReadingLog): string | undefine
   ).value;
 }
 
-/** A sorry server as it is configured. Without its own forwarding method, it later gets that of the virtual server. */
+/** A sorry_server as it is configured, before it inherits a missing forwarding method from the virtual server. */
 interface GivenSorryServer extends ServerAddress {
   readonly forwarding: Forwarding | undefined;
   readonly inhibitOnFailure: boolean;
@@ -81,9 +84,10 @@ interface GivenSorryServer extends ServerAddress {
 type Granularity = string | number;
 
 /**
- * Reads the lines of a virtual server whose order matters. A real server inherits the forwarding method and the
- * connect_timeout that precede it. The first line with an address family decides the family, and later lines must match
- * it. A server behind a tunnel may have either family.
+ * Reads the lines of a virtual_server whose order matters:
+ * - A real server inherits the forwarding method and the connect_timeout from the lines above it.
+ * - The first line that implies IPv4 or IPv6 decides the address family. Later lines must have the same family, except
+ * for servers with the forwarding method TUN.
  */
 function readOrderDependentLines(
   block: BoundDirective,
@@ -119,7 +123,7 @@ function readOrderDependentLines(
       if (method?.method === 'TUN' || family === address.address.family) {
         const server = readRealServer(line, address, { ...context, methodBefore, connectTimeoutMs });
         realServers.push(server);
-        // This server has no forwarding method, either in its own block or in the lines before it.
+        // Remember the real servers that get no forwarding method from their own block or from the lines above it.
         if (!method) withoutMethod.add(server);
       } else reportWrongAddressFamily(line, log);
     }
@@ -131,7 +135,8 @@ function readOrderDependentLines(
   }
   if (!isTunnelled) family ??= sorryServer?.address.family;
   if (!family && service.kind !== 'group') {
-    // If all servers are behind tunnels, the virtual server gets their common family, or IPv4 if they differ.
+    // If all real servers use the forwarding method TUN, the virtual server gets their address family, or IPv4 if their
+    // families differ.
     const all = [...(sorryServer ? [sorryServer] : []), ...realServers].map(({ address }) => address.family);
     family = all.every((used) => used === all[0]) ? (all[0] ?? 'ipv4') : 'ipv4';
   }
@@ -146,7 +151,10 @@ function readIpFamily(line: BoundDirective, known: Family | undefined, log: Read
   return known ?? family;
 }
 
-/** Applies one sorry_server* line. The last valid sorry_server wins, with the settings of the lines after it. */
+/**
+ * Applies a sorry_server, sorry_server_inhibit or sorry_server_lvs_method line. A later valid sorry_server line
+ * replaces the earlier sorry server and all its settings.
+ */
 function applySorryServerLine(
   line: BoundDirective,
   server: GivenSorryServer | undefined,
@@ -324,7 +332,8 @@ function readService(block: BoundDirective, { groups, log }: ServerContext): Ser
   const group = isGroup && groups.get(second);
   if (group) return { kind: 'group', group };
   if (isGroup) return dropVirtualServer(block, `there is no usable virtual_server_group ${second}`, log);
-  // Keepalived treats 0 and non-numeric words as no mark, which leaves the virtual server without any service.
+  // Keepalived treats `fwmark 0` and a non-numeric fwmark as no firewall mark, so the virtual server matches no
+  // traffic.
   const mark = readFirewallMark(second) ?? 0;
   if (mark === 0) {
     log.reportFinding(keepalivedFindings.serverChanged, {
@@ -347,7 +356,10 @@ function dropVirtualServer(block: BoundDirective, problem: string, log: ReadingL
   });
 }
 
-/** The meaning of a flag depends on the scheduler. For sh and mh, flag-1 means fallback and flag-2 means port. */
+/**
+ * A flag of an IPVS scheduler. For the schedulers sh and mh, flag-1 is sh-fallback or mh-fallback, and flag-2 is
+ * sh-port or mh-port.
+ */
 type SchedulerFlag = 'flag-1' | 'flag-2' | 'flag-3';
 
 const schedulers = new Set('rr wrr lc wlc lblc sh mh dh fo ovf lblcr sed nq twos'.split(' '));
@@ -407,7 +419,10 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   if (service.kind === 'group' && family && (ofGroup.length > 1 || (ofGroup[0] ?? family) !== family))
     return dropVirtualServer(block, `its group ${service.group.name} has addresses of another family`, log);
   if (given.realServers.length === 0) return dropVirtualServer(block, 'it has no real server', log);
-  /** The address families of the service. A mixed group has both, and the list is empty if the family is unknown. */
+  /**
+   * The address families of the virtual server. A virtual_server_group can give it both IPv4 and IPv6. The list is
+   * empty if the family is unknown.
+   */
   const families: readonly Family[] = family ? [family] : ofGroup;
   const settling = new VirtualServerResolver(given, log);
   const realServers = settling.removeDuplicateRealServers();
@@ -421,7 +436,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
     protocol,
     scheduler: settling.resolveScheduler(),
     onePacket: settling.resolveOnePacketScheduling(protocol),
-    /** The default forwarding method of the servers. It may be undefined if every server has its own. */
+    /** The forwarding method for real and sorry servers that set none. It may be undefined if every server sets one. */
     forwarding,
     persistenceTimeoutS: settling.resolvePersistenceTimeout(),
     haSuspend: settling.resolveHaSuspend(),
@@ -435,7 +450,7 @@ export function readVirtualServer(block: BoundDirective, context: ServerContext)
   };
 }
 
-/** Returns the port of each address or address range of a service. A firewall mark has no port. */
+/** Returns the port of each address or address range of a virtual server. A firewall mark has no port. */
 function portsOf(service: Service): number[] {
   if (service.kind === 'group') return service.group.ranges.map(({ port }) => port);
   return service.kind === 'address' ? [service.port] : [];
@@ -526,7 +541,10 @@ class VirtualServerResolver {
     return [...seen.values()];
   }
 
-  /** Returns the default forwarding method and warns about it, or undefined if every server has a method. */
+  /**
+   * For a virtual server without lb_kind, warns that Keepalived uses NAT, and returns NAT. Returns undefined without a
+   * warning if every real and sorry server has its own forwarding method.
+   */
   resolveDefaultForwarding(realServers: readonly RealServer[]): Forwarding | undefined {
     const { withoutMethod, sorryServer } = this.given;
     const isNeeded = realServers.some((server) => withoutMethod.has(server));
@@ -535,7 +553,10 @@ class VirtualServerResolver {
     return forwardingDefault;
   }
 
-  /** Completes the sorry server. If it is also a real server, it gets that server's inhibit_on_failure. */
+  /**
+   * Returns the sorry server with its final forwarding method and port. If a real server has the same address and port,
+   * the sorry server gets the inhibit_on_failure setting of that real server.
+   */
   resolveSorryServer(forwarding: Forwarding, realServers: readonly RealServer[]) {
     const { sorryServer: given } = this.given;
     if (!given) return undefined;
@@ -561,7 +582,8 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the hysteresis, limited to less than the quorum. With quorum 0, Keepalived's unsigned number wraps around.
+   * Returns the hysteresis, which Keepalived reduces to quorum - 1 if it is larger. With quorum 0, that subtraction
+   * wraps around to 4294967295.
    */
   resolveHysteresis(quorum: number): number {
     const { value: given, from } = this.given.hysteresis;
@@ -573,9 +595,9 @@ class VirtualServerResolver {
   }
 
   /**
-   * Returns the port that Keepalived uses for a server. Only NAT can change the port of a packet, so other servers get
-   * the port of the service, or 0 if the service is a firewall mark. If the service is a group, the port stays
-   * unchanged.
+   * Returns the port that Keepalived uses for a real or sorry server. Only NAT can change the port of a packet. With DR
+   * or TUN, the server therefore gets the port of the virtual server, or 0 for a firewall mark. The port stays as
+   * configured if the virtual server uses a virtual_server_group.
    */
   resolveServerPort(
     { address, port, forwarding }: Pick<RealServer, 'address' | 'port' | 'forwarding'>,

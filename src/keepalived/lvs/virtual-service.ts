@@ -40,7 +40,7 @@ export interface Tunnel {
 export interface CheckDefaults {
   readonly delayLoopMs: number;
   readonly connectTimeoutMs: number;
-  /** If this or one of the next two settings is undefined, each kind of health check uses its own default. */
+  /** If `retry`, `delayBeforeRetryMs` or `warmupMs` is undefined, each type of health check uses its own default. */
   readonly retry?: number | undefined;
   readonly delayBeforeRetryMs?: number | undefined;
   readonly warmupMs?: number | undefined;
@@ -109,12 +109,12 @@ function readGroupFirewallMark(from: BoundDirective) {
   const mark = readFirewallMark(number);
   if (mark === undefined) return `'${number}' is not a firewall mark`;
   if (word !== undefined && word !== 'inet' && word !== 'inet6') return `'${word}' is neither inet nor inet6`;
-  /** The address family of the mark. If it is undefined, the real servers decide the family. */
+  /** The address family of the firewall mark. If it is undefined, the real servers decide the family. */
   const family: Family | undefined = word && (word === 'inet' ? 'ipv4' : 'ipv6');
   return { mark, family, from };
 }
 
-/** Reads a group entry as a range of addresses with one port. Port 0 means every port. */
+/** Reads a line of a virtual_server_group as a range of addresses with one port. Port 0 means every port. */
 function readAddressRange(from: BoundDirective) {
   const [text = '', portText] = from.directive.words.map(({ value }) => value);
   const start = readServerAddress(text, portText);

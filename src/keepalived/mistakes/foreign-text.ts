@@ -11,7 +11,10 @@ import {
 } from '../words/bound-directive.ts';
 import { mistakeFindings } from './findings.ts';
 
-/** Git's conflict markers and their descriptions. The second appears only with merge.conflictStyle diff3. */
+/**
+ * Git's conflict markers and their descriptions. The marker of vertical bars appears only with merge.conflictStyle
+ * diff3.
+ */
 const marks = new Map([
   ['<<<<<<<', 'the conflict starts here'],
   ['|||||||', 'the common ancestor starts here'],
@@ -31,7 +34,7 @@ function parseConflictMarker({ directive }: BoundDirective): Mark | undefined {
   return text === undefined ? undefined : { sign: value, text, at: directive.span };
 }
 
-/** Reports each merge conflict once, from its first marker to its last. A line of = alone is not a conflict. */
+/** Reports each unresolved Git merge conflict once. A line `=======` without other markers is not reported. */
 export function findMergeConflicts(directives: readonly BoundDirective[]): Diagnostic[] {
   const conflicts: [Mark, ...Mark[]][] = [];
   for (const mark of [...walkBound(directives)].flatMap((bound) => parseConflictMarker(bound) ?? [])) {
@@ -119,8 +122,8 @@ function checkHiddenCharacters(bound: BoundDirective): Diagnostic | undefined {
 }
 
 /**
- * Returns the consecutive words with hidden characters that start at `first`. Indentation that was copied from a web
- * page can form several such words.
+ * Returns the source text of the consecutive words that contain invisible or lookalike characters, starting at the word
+ * with index `first`. Indentation that was copied from a web page can form several such words.
  */
 function findWordsWithHiddenCharacters(directive: Directive, first: number) {
   const isPlain = ({ value, quoted }: Word) => quoted || detectHiddenCharacters(value) === undefined;
@@ -170,7 +173,7 @@ function checkEqualsSign({ kind, verdict, directive }: BoundDirective): Diagnost
   const glued = /^([A-Za-z_][\w-]*)[=:](.*)$/.exec(head.value);
   if (verdict?.kind === 'unknown' && glued) {
     const rest = glued[2] ?? '';
-    // If the value is a separate word, the suggestion only removes the `=` or `:`.
+    // If a space separates `keyword=` or `keyword:` from its value, the suggested fix only removes the `=` or `:`.
     const isTouched = second?.span.column === head.span.endColumn;
     const text = rest === '' && !isTouched ? glued[1] : `${glued[1]} ${rest}`;
     const sign = head.value[glued[1]?.length ?? 0] ?? '=';
@@ -267,12 +270,14 @@ const names: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the name of the first hidden character in a word, and the corrected word. Returns undefined if there is none.
+ * Detects an invisible character, an unusual space or a full-width character in a word. Returns the name of the first
+ * such character and the corrected word, or undefined if the word has none.
  */
 function detectHiddenCharacters(word: string): { name: string; meant: string } | undefined {
   const seen = word.replace(blanks, ' ').replace(invisible, '');
   const narrow = seen.replace(/[\uff01-\uff5e]/g, (character) => character.normalize('NFKC'));
-  // Full-width characters are normal in Chinese and Japanese names, so only otherwise ASCII words are corrected.
+  // Full-width characters are normal in Chinese and Japanese names. They are replaced only if the rest of the word is
+  // ASCII.
   const meant = /^[ -~]*$/.test(narrow) ? narrow : seen;
   if (meant === word) return undefined;
   const [character = ''] = /[\u00a0\u1680\u2000-\u200f\u202f\u205f\u3000\u00ad\u2060\ufeff]/.exec(word) ??
@@ -292,8 +297,8 @@ interface Found {
 }
 
 /**
- * Returns an error if the text is an unrendered template, or a copy with a prefix on each line. No other message is
- * useful for such a text.
+ * Returns an error if the configuration is an unrendered template, or was pasted with a prefix such as a line number on
+ * each line. No other message is useful for such a file.
  */
 export function detectTemplateOrPastedText(
   { sources }: NodeText,
@@ -307,7 +312,7 @@ export function detectTemplateOrPastedText(
   );
   const findFirstMatch = (sign: RegExp): Found | undefined => {
     for (const { file, line, content } of lines) {
-      // Keepalived reads only about 1000 characters of a line at a time, so the search stops there too.
+      // Only the first 1000 characters of a line are searched, because Keepalived reads about that many at a time.
       const [, before = '', text] = sign.exec(content.slice(0, 1000)) ?? [];
       if (text === undefined) continue;
       const column = before.length + 1;
@@ -333,8 +338,8 @@ const shellTemplateLanguage = 'envsubst or a shell';
 const mayBeTemplateOrCopy = /\{[{%]|<%|\$|^[ \t]*[^\s#!@].*vrrp_instance/m;
 
 /**
- * Matches the start of a line before template syntax, which must be outside comments and quotes. Lines with a command,
- * a password or a router_id are excluded, because their values may legitimately contain braces.
+ * Matches the text that may precede template syntax such as `{{` on a line. Template syntax in a comment or in quotes
+ * does not count. Lines with a command, a password or a router_id never match, because their values may contain braces.
  */
 const before =
   '^(?!\\s*(?:script|notify\\w*|misc_path|quorum_(?:up|down)|auth_pass|password|router_id)\\b)((?:"[^"]*"|[^"#!])*?)';
@@ -356,10 +361,16 @@ const variable = new RegExp(
   `${before}(\\$\\{[A-Za-z]\\w*(?::?[-=?+][^}]*)?\\}|(?<=^\\s*(?:\\w+\\s+)?)\\$[A-Za-z]\\w*(?=(?:/\\d+)?\\s*$))`,
 );
 
-/** Matches Keepalived's own definitions and loops. A file that uses them is not treated as an envsubst template. */
+/**
+ * Matches Keepalived's `$NAME=value` definitions and its ~SEQ and ~LST loops. A file that uses them is not treated as
+ * an envsubst template.
+ */
 const ownDefinition = /^\s*(?:@\S+\s+)?\$\w+=|~(?:SEQ|LST)/m;
 
-/** Matches a prefix that copying has put before vrrp_instance: a line number, +, >, a vertical bar or a file name. */
+/**
+ * Matches a prefix before `vrrp_instance` that shows that the text was pasted from a listing, a diff or a mail. The
+ * prefix is a line number, +, >, a vertical bar or a file name.
+ */
 const copiedSign = /^(\s*)(\d+[:.)|]?[ \t]+|[+>|][ \t]*|[^\s:#!@"]+:(?:\d+:)?[ \t]*)(?=vrrp_instance\s)/;
 
 function reportUnrenderedTemplate({ at }: Found, language: string, node: string): Diagnostic {

@@ -34,7 +34,7 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
   const name = line ? argumentOf(line) : '';
   const alias = /^([^:/\s]+):\d+$/.exec(name)?.[1];
   const isAddress = parseIpAddress(name.split('/', 1)[0] ?? '') !== undefined;
-  // The kernel accepts names with such punctuation, but in practice they are typing mistakes.
+  // The kernel accepts interface names like `eth0;`, `=eth0` or `'eth0'`, but in practice they are typing mistakes.
   const hasSign = /[;,]$|^=|^['“‘].*['”’]$/.test(name);
   if (!line || (alias === undefined && !isAddress && !hasSign)) return [];
   const help = isAddress
@@ -324,7 +324,8 @@ function reportConcatenatedNodeFiles(
   second: BoundDirective,
   blocks: readonly BoundDirective[],
 ): Diagnostic {
-  // The second node's part probably begins at its own global_defs, or else at the repeated instance.
+  // In a file that joins the configurations of two nodes, the second configuration probably begins at the second
+  // global_defs, or else at the repeated vrrp_instance.
   const between = blocks.slice(blocks.indexOf(first) + 1, blocks.indexOf(second));
   const part = between.find(({ directive }) => directive.words[0].value === 'global_defs') ?? second;
   const describeStateAndPriority = (block: BoundDirective) =>

@@ -41,7 +41,8 @@ function checkShellSyntax({ directive }: BoundDirective, release: Release): Diag
   const isDevice = /^\/dev\/(?:tcp|udp)\//.test(parseInputRedirection(command) ?? '');
   const word = directive.words[1];
   if ((part === undefined && !isDevice) || !word) return [];
-  // Shell syntax after the closing quote is reported by another message. An escaped quote does not end the command.
+  // Shell syntax outside the quoted command is skipped here, because the warning about unquoted arguments covers it. An
+  // escaped quote does not end the command.
   if (part !== undefined && !word.value.includes(part) && !word.value.endsWith('\\')) return [];
   const isPlain = word.quoted && sourceTextOf(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
@@ -63,7 +64,10 @@ function checkShellSyntax({ directive }: BoundDirective, release: Release): Diag
   });
 }
 
-/** Reports that enable_script_security is missing, once per configuration. Only the first node's message is shown. */
+/**
+ * Reports that scripts run without enable_script_security. If several nodes have this problem, the user sees the
+ * message only for the first node.
+ */
 function checkScriptSecurity(
   directives: readonly BoundDirective[],
   lines: readonly BoundDirective[],
@@ -144,7 +148,7 @@ function listCheckerScripts({ virtualServers }: NodeConfiguration): ScriptWithUs
   ];
 }
 
-/** Maps each track list to the top-level keywords that define the objects in it. */
+/** Maps each track_* keyword to the top-level blocks that its lines refer to, such as track_script to vrrp_script. */
 const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_script: ['vrrp_script'],
   track_file: ['vrrp_track_file', 'track_file'],
@@ -152,10 +156,13 @@ const definers: Readonly<Record<string, readonly [string, ...string[]]>> = {
   track_bfd: ['bfd_instance'],
 };
 
-/** Suggestions stop after this many undefined names, because such a file is not a real keepalived.conf. */
+/**
+ * Spelling suggestions for undefined names in track_* blocks stop after this many names. A file with more is not a real
+ * keepalived.conf.
+ */
 const maxNamesWithSuggestions = 200;
 
-/** Reports track entries whose name is defined only later in the file, or is probably misspelt. */
+/** Reports names in track_* blocks that are defined only later in the file, or are probably misspelt. */
 export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnostic[] {
   const spoilt = blocks.filter(({ verdict }) => verdict?.kind === 'unknown');
   const known = new Map(
@@ -172,7 +179,8 @@ export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnos
       return list.children.flatMap((entry) => {
         const name = entry.directive.words[0].value;
         const definition = defined.definitions.get(name);
-        // A name with a comma or semicolon is reported by the message about punctuation.
+        // A tracked name that contains a comma or semicolon is skipped here, because `findInvalidCharacters` reports
+        // it.
         if (/[,;]/.test(name) || above.has(definition)) return [];
         const suggests = definition !== undefined || ++undefinedNames <= maxNamesWithSuggestions;
         return suggests ? explainUndefinedTrackEntry(entry, defined, spoilt) : [];
@@ -183,7 +191,7 @@ export function findTrackingMistakes(blocks: readonly BoundDirective[]): Diagnos
 
 interface Defined {
   readonly keyword: string;
-  /** The first definition of each name. */
+  /** Maps each name to the first top-level block, such as a vrrp_script, that defines it. */
   readonly definitions: ReadonlyMap<string, BoundDirective>;
 }
 
@@ -195,7 +203,10 @@ function indexDefinitions(
   return { keyword: keywords[0], definitions: new Map(lastFirst.map((block) => [argumentOf(block), block])) };
 }
 
-/** @param spoilt - The top-level blocks with an unknown keyword, which may be misspelt definitions. */
+/**
+ * Explains why a name in a track_* block is undefined: its definition comes too late, or something is misspelt.
+ * @param spoilt - The top-level blocks with an unknown keyword, which may be misspelt definitions.
+ */
 function explainUndefinedTrackEntry(
   entry: BoundDirective,
   { keyword, definitions }: Defined,
@@ -242,8 +253,8 @@ function explainUndefinedTrackEntry(
 }
 
 /**
- * Returns the vrrp_scripts that no track_script entry names, even with a misspelling. Returns an empty list if an
- * included file is missing, because that file may have the entry.
+ * Returns the vrrp_scripts that no track_script block names, even with a misspelling. Returns an empty list if an
+ * included file is missing, because that file may contain the track_script block.
  */
 export function findUntrackedScripts(configuration: NodeConfiguration): VrrpScript[] {
   const { directives, scripts, instances, lacksFiles } = configuration;

@@ -33,7 +33,10 @@ import {
 
 // This file begins with the helpers that routes share with rule.ts. Nexthops, metrics and the route itself follow.
 
-/** Returns the parser for a route or rule option in any spelling. `options` is keyed by the first spelling. */
+/**
+ * Returns the parser for an option of a route or rule. Some options have synonyms, such as `table` and `lookup`, and
+ * `options` has a key only for the main name.
+ */
 export function findOptionReader<Reader>(
   options: Readonly<Record<string, Reader>>,
   kind: 'route' | 'rule',
@@ -48,11 +51,17 @@ export const ownProtocol = 18;
 export interface EntryContext {
   readonly log: ReadingLog;
   readonly preferences: RulePreferences;
-  /** The names of the track groups defined so far. They are set only for static entries, which alone may name one. */
+  /**
+   * The names of the track_group blocks above the current line. The field is set only for static addresses, routes and
+   * rules, because only those can name a track_group.
+   */
   readonly trackGroups?: readonly string[];
 }
 
-/** Applies the option inet or inet6. Keepalived skips the next word by mistake (measured with 2.2.7). */
+/**
+ * Applies the option inet or inet6 of a route or rule. Because of a bug, Keepalived skips the word after this option
+ * (measured with 2.2.7).
+ */
 export function readFamilyOption(words: EntryWords, family: Family): undefined {
   const { last } = words;
   words.requireAddressFamily(family);
@@ -75,8 +84,9 @@ export function readRealmsOption(words: EntryWords): readonly NamedNumber[] | un
 }
 
 /**
- * Reads the network after an option. Keepalived refuses `default`, `any` and `all` once the entry has an address
- * family. `shown` is the text that the error message puts before that word.
+ * Reads a network, such as the destination of a route or the `from` of a rule. Keepalived refuses `default`, `any` and
+ * `all` if an earlier word of the line has already decided between IPv4 and IPv6.
+ * @param shown - The text that the error message puts before the refused word.
  */
 export function readNetworkOption(
   words: EntryWords,
@@ -115,8 +125,8 @@ export function reportUndefinedTrackGroup(name: string, words: EntryWords): void
 }
 
 /**
- * Applies the tracking rules to a route or rule. A tracked entry always gets Keepalived's protocol number, and a
- * track_group works only if the entry has an interface.
+ * Returns the `protocol` and `track_group` that Keepalived really uses for a route or rule. A tracked route or rule
+ * always gets Keepalived's own protocol number. A track_group is ignored if the route or rule has no `dev` option.
  */
 export function applyTrackingRules(
   words: EntryWords,
@@ -161,7 +171,10 @@ function readNexthops(words: EntryWords): Nexthop[] {
   return nexthops;
 }
 
-/** Reads one option of a nexthop. A string result is the reason why this and all later nexthops are dropped. */
+/**
+ * Parses one option of a nexthop. If the option is invalid, the result is a string with the reason, and Keepalived
+ * drops this nexthop and all later ones.
+ */
 type NexthopOptionReader = (words: EntryWords, nexthop: Nexthop) => Partial<Nexthop> | string;
 
 const mixed = 'it mixes IPv4 and IPv6';
@@ -209,14 +222,14 @@ function readEncapsulation(words: EntryWords): Encapsulation | undefined {
   // If the encapsulation type is missing or unknown, Keepalived ignores the option and keeps the route.
   if (type === undefined) words.ignoreOption('encap', 'no type follows');
   else words.ignoreOption(`encap ${type}`, 'not a type that Keepalived knows');
-  // Keepalived also skips the word after an unknown type (measured with 2.2.7).
+  // After `encap` with an unknown type, Keepalived also skips the next word (measured with 2.2.7).
   words.skipWord();
   return undefined;
 }
 
 /**
- * Reads the attributes of a tunnel as pairs of name and value. At an invalid value the function stops, and the
- * attribute's name is then read as an option of the route.
+ * Reads the name and value pairs after `encap ip` or `encap ip6`, such as `id 5 dst 10.0.0.1`. The function stops
+ * before a pair with an invalid value, so that pair is then parsed as an option of the route.
  */
 function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   const tunnel: Tunnel = { type };
@@ -238,7 +251,9 @@ function readTunnelAttributes(type: Tunnel['type'], words: EntryWords): Tunnel {
   return { ...tunnel, destination: undefined, source: undefined };
 }
 
-/** Reads one attribute of a tunnel. A string result is the reason why the value is invalid. */
+/**
+ * Parses one attribute of `encap ip` or `encap ip6`. If the value is invalid, the result is a string with the reason.
+ */
 type AttributeReader = (words: EntryWords) => Partial<Tunnel> | string;
 
 const createAttributeReaders = (family: 'ipv4' | 'ipv6', tos: string, ttl: string) => ({
@@ -297,7 +312,7 @@ function readIlaLocator(words: EntryWords): string | undefined {
   return words.ignoreOption('the locator of encap ila', `${text ?? 'nothing'} is not valid`);
 }
 
-/** The route metrics that are plain numbers, each with its field name and its maximum. */
+/** Maps each route metric that is a plain number to its field in `RouteMetrics` and its maximum value. */
 const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   hoplimit: ['hoplimit', 255],
   window: ['window', 4_294_967_295],
@@ -307,7 +322,9 @@ const numbers: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> =
   fastopen_no_cookie: ['fastopenNoCookie', 1],
 };
 
-/** The route metrics that are times, each with its field name and the number of kernel units per millisecond. */
+/**
+ * Maps each route metric that is a time to its field in `RouteMetrics` and its number of kernel units per millisecond.
+ */
 const times: Readonly<Record<string, readonly [keyof RouteMetrics, number]>> = {
   rtt: ['rtt', 8],
   rttvar: ['rttvar', 4],
@@ -342,9 +359,9 @@ const lowMs = 200;
 const highMs = 120_000;
 
 /**
- * Parses the time of a route metric, and returns milliseconds. The text is `300ms`, `1.5s`, or a plain number in kernel
- * units, of which `unitsPerMs` make a millisecond. The result is clamped to the range 0.2 to 120 seconds. A number
- * above `120000 * unitsPerMs` is invalid.
+ * Parses the value of rtt, rttvar or rto_min, and returns milliseconds between 200 and 120000. The text is `300ms`,
+ * `1.5s`, or a plain number in the kernel's unit. Returns undefined for a number above `120000 * unitsPerMs`.
+ * @param unitsPerMs - How many of the kernel's units for this metric make one millisecond.
  */
 export function readRoundTripMs(text: string, unitsPerMs: number): number | undefined {
   const unit = text.search(/[sS]/);
@@ -422,7 +439,7 @@ const routeOptions: Readonly<Record<string, RouteOptionReader>> = {
   add: () => ({ placement: 'add' }),
   prepend: () => ({ placement: 'prepend' }),
   append: () => ({ placement: 'append' }),
-  /** The old `or` syntax creates two nexthops: the previous gateway, and the gateway after `or`. */
+  /** The old syntax `via GATEWAY1 or GATEWAY2` creates a route with two nexthops. */
   or(words, { nexthops, gateway }) {
     if (nexthops.length === 0) {
       const second = words.readAddress('or');
@@ -478,14 +495,15 @@ function readDestination(words: EntryWords, word: string): Partial<Draft> {
   const type = word === 'to' ? undefined : parseRouteType(word);
   if (type === undefined && word !== 'to') words.unreadWord();
   const destination = readNetworkOption(words, 'destination');
-  // Up to 2.3.1, a route type also turns on `add`, because both share one flag bit (measured with 2.2.7).
+  // Up to 2.3.1, a route with an explicit type such as blackhole behaves as if it also had the option `add` (measured
+  // with 2.2.7).
   return { destination, ...(type !== undefined && { type, hasType: true }) };
 }
 
 function finaliseRoute(words: EntryWords, { destination = 'default', hasType, ...route }: Draft): Route {
   const { entry, family, log } = words;
-  // Since 2.3.2, Keepalived gets a route's interface from the kernel, and `add` has its own flag bit (commits a205e87e
-  // and 9309a4be).
+  // Since 2.3.2, Keepalived also tracks routes without `dev`, and an explicit route type no longer implies the option
+  // `add` (Keepalived commits a205e87e and 9309a4be).
   const isNewer = isAtLeast(log.release, '2.3.2');
   const tracked = route.tracked && (isNewer || route.device !== undefined);
   if (route.tracked && !tracked) {

@@ -12,9 +12,9 @@ export type Encapsulation =
       readonly id?: number | undefined;
       readonly destination?: IpAddress | undefined;
       readonly source?: IpAddress | undefined;
-      /** The type of service. For ip6, the option is called `tc`. */
+      /** The type of service of the tunnel packets. With `encap ip6`, the option is called `tc`. */
       readonly tos?: NamedNumber | undefined;
-      /** The time to live. For ip6, the option is called `hoplimit`. */
+      /** The time to live of the tunnel packets. With `encap ip6`, the option is called `hoplimit`. */
       readonly ttl?: number | undefined;
       readonly flags?: number | undefined;
     }
@@ -117,7 +117,10 @@ export interface RoutingRule {
   readonly from: BoundDirective;
 }
 
-/** The next automatic rule preference for each address family. Keepalived counts down through the whole file. */
+/**
+ * The preference that the next routing rule without a `preference` option gets, for each address family. Keepalived
+ * decreases the number with each such rule in the file.
+ */
 export type RulePreferences = Record<Family, number>;
 
 /** A number, or a name that must be defined in a file on the host, such as /etc/iproute2/rt_tables. */
@@ -127,7 +130,9 @@ interface NameSpace {
   readonly what: string;
   readonly file: string;
   readonly high: number;
-  /** The built-in names, which Keepalived accepts even if the file does not define them. */
+  /**
+   * The built-in names, such as the table `main`, which Keepalived accepts even if /etc/iproute2 does not define them.
+   */
   readonly known: Readonly<Record<string, number>>;
 }
 
@@ -183,7 +188,10 @@ export function parseCNumber(text: string): number | undefined {
   return Number(BigInt.asUintN(32, match[1] === '-' ? -value : value));
 }
 
-/** Reads the next word as a number or name. A name that only the host can resolve is kept, and gets a note. */
+/**
+ * Reads a routing value, such as a table, that is given by number or by name. A name that must be looked up in a file
+ * on the host stays a name, and the user gets a message about it.
+ */
 export function readNameOrNumber(words: EntryWords, space: NameSpace): NamedNumber {
   const value = resolveNameOrNumber(words.readWord(), space);
   if (value === undefined) words.dropEntry(`${space.what} ${words.last.value} is above ${space.high}`);

@@ -5,7 +5,10 @@ import { type EntryContext, readRoute } from './route.ts';
 import type { Route, RoutingRule } from './routing-configuration.ts';
 import { readRule } from './rule.ts';
 
-/** A track_group, which lists the instances that go to FAULT when the interface of a static entry is down. */
+/**
+ * A track_group, which lists the instances that go to FAULT when the interface of a static address, route or rule is
+ * down.
+ */
 interface TrackGroup {
   readonly name: string;
   readonly directive: BoundDirective;
@@ -29,7 +32,10 @@ function readStaticAddress(entry: BoundDirective, context: EntryContext): Virtua
   return found;
 }
 
-/** Collects the static entries in file order, because a track_group must be defined before the entries that name it. */
+/**
+ * Collects the static addresses, routes and rules. The blocks must be passed in file order, because a track_group must
+ * be defined before a line names it.
+ */
 export class StaticReader {
   private readonly found = {
     trackGroups: [] as TrackGroup[],
@@ -43,7 +49,7 @@ export class StaticReader {
     this.context = context;
   }
 
-  /** Reads a top-level block if it is a track_group or has static entries, and skips any other block. */
+  /** Reads a track_group, static_ipaddress, static_routes or static_rules block, and skips any other block. */
   readTopLevelBlock(block: BoundDirective): void {
     const { found } = this;
     const keyword = block.directive.words[0].value;
@@ -59,7 +65,10 @@ export class StaticReader {
     else if (keyword === 'static_rules') found.staticRules.push(...readEntries(readRule));
   }
 
-  /** Returns the static entries, and removes unknown instances from the track groups. Call it after the last block. */
+  /**
+   * Returns the static addresses, routes and rules and the track groups, after all blocks have been read. Members of a
+   * track_group that are not a vrrp_instance are reported and removed.
+   */
   finaliseEntries(instances: ReadonlySet<string>) {
     const trackGroups = this.found.trackGroups.map(({ name, directive, members }): TrackGroup => {
       for (const unknown of members.filter((member) => !instances.has(member)))

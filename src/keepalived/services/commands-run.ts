@@ -14,9 +14,9 @@ const logicalOr = (one: Truth, other: Truth): Truth =>
 interface Block {
   /** The word that a `case` statement compares. It is absent for the other kinds of block. */
   readonly subject?: string;
-  /** True if the current branch of the block runs. */
+  /** True if the shell would run the current branch of this `if`, `case` or brace group. */
   runs: Truth;
-  /** True if an earlier branch of the block has run. */
+  /** True if the shell would have taken an earlier branch of this `if` or `case`. */
   earlier: Truth;
   /** True if a `case` statement expects its next pattern label. */
   isBetween?: boolean;
@@ -50,14 +50,21 @@ class ScriptEvaluation {
   /** The result of the previous commands, which decides whether a command after `&&` or `||` runs. */
   private status: Truth;
 
-  /** @param caller - The evaluation that calls this shell function. Its variables and functions are inherited. */
+  /**
+   * Starts the evaluation of a shell script or shell function with the arguments `given`.
+   * @param caller - For a shell function, the evaluation of the calling code, whose variables and functions are
+   * inherited.
+   */
   constructor(given: readonly string[], caller?: ScriptEvaluation) {
     this.variables = new Map(caller?.variables);
     this.functions = new Map(caller?.functions);
     for (const [index, word] of given.entries()) this.variables.set(`${index + 1}`, word);
   }
 
-  /** @param before - The number of lines that precede this text in its file. */
+  /**
+   * Returns the commands that a shell script or the body of a shell function would run.
+   * @param before - The number of lines that precede this text in the script file.
+   */
   evaluateScript(script: string, before = 0): readonly Line[] {
     // Continued lines are joined, and empty lines are added after them to keep the line numbers correct.
     const joined = script.replace(/(?:.*\\\n)+.*/g, (lines) => {
@@ -162,7 +169,8 @@ class ScriptEvaluation {
   private callShellFunction([name = '', ...given]: readonly string[]): void {
     const called = this.functions.get(name);
     const inside = new ScriptEvaluation(given, this);
-    // The function is hidden from its own body, because a recursive call would never end.
+    // A shell function is treated as undefined inside its own body, so that a recursive function cannot make the
+    // evaluation loop forever.
     inside.functions.delete(name);
     if (called) this.found.push(...inside.evaluateScript(called.text, called.line));
   }
@@ -205,7 +213,8 @@ interface CommandRun {
 const maxScriptDepth = 4;
 
 /**
- * Returns the commands that a command line runs. It follows calls into script files if copies of them are available.
+ * Returns the commands that a command line would run. If the command line calls a shell script of which a copy is
+ * available, the result has the commands inside that script.
  */
 export function listExecutedCommands(words: readonly string[], read: ReadScript, depth = 0): CommandRun[] {
   const shell = words.findIndex((word) => /^(?:\/(?:usr\/)?bin\/)?(?:ba|da|k|z)?sh$/.test(word));

@@ -4,8 +4,8 @@ import { listExecutedCommands } from './commands-run.ts';
 import { findInShellText, idiomOf, knownServers, unitOfProcess, wordsOf } from './service-idioms.ts';
 
 /**
- * Guesses which service each check with a script file tests. A guess never changes a plan. `kp2pcm init` and the report
- * suggest it, and the user confirms it in kp2pcm.yaml.
+ * Guesses which systemd service each vrrp_script with a script file checks. A guess does not affect the migration until
+ * the user confirms it in kp2pcm.yaml. `kp2pcm init` and the report only suggest it.
  */
 export function guessScriptServices({ scripts }: NodeConfiguration, read: ReadScript): ScriptService[] {
   return scripts.flatMap((script) => {
@@ -13,7 +13,7 @@ export function guessScriptServices({ scripts }: NodeConfiguration, read: ReadSc
     if (file === undefined || idiomOf(script)) return [];
     const asked = findUnitsInCommands(script, read);
     const [unit, ...others] = asked.size > 0 ? asked : findUnitsInNames(script, file);
-    // One resource cannot replace a check of several services.
+    // A script that checks several services gets no guess, because one Pacemaker resource cannot replace it.
     return unit === undefined || others.length > 0 ? [] : [{ script: script.name, file, unit }];
   });
 }
@@ -31,7 +31,7 @@ function findUnitsInCommands({ argv }: VrrpScript, read: ReadScript): Set<string
   );
 }
 
-/** Maps server names that are common in script names to the usual names of their systemd units. */
+/** Maps words that are common in the names of check scripts, such as `apache`, to the usual systemd unit. */
 const usualUnits: ReadonlyMap<string, string> = new Map([
   ['apache', 'apache2'],
   ['nfs', 'nfs-server'],
@@ -42,7 +42,8 @@ const usualUnits: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns the units of the known servers that the script's file name mentions, or else that the check's name mentions.
+ * Returns the systemd units of the well-known servers, such as nginx, that the name of a script file mentions. If the
+ * file name mentions none, the name of the vrrp_script is searched instead.
  */
 function findUnitsInNames({ name }: VrrpScript, file: string): Set<string> {
   const [servers = []] = [file.replace(/^.*\//, ''), name]

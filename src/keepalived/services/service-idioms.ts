@@ -32,7 +32,10 @@ const serverAliases: readonly (readonly string[])[] = [
   ['dhcpd', 'isc-dhcp-server'],
 ];
 
-/** The servers for which all unit and process names are listed here. */
+/**
+ * The names of well-known servers and of their systemd units and processes. These servers are assumed to have no other
+ * names.
+ */
 export const knownServers = [...serverAliases.flat(), 'haproxy', 'nginx', 'postfix', 'redis', 'squid'];
 
 /** Returns all names that a check or notify script may use for the service of a resource agent. */
@@ -43,12 +46,18 @@ export function unitsOfAgent(agent: string): string[] {
   ];
 }
 
-/** Returns all names of a systemd unit's service. For an instance such as `app@1`, the template name is included. */
+/**
+ * Returns the name of a systemd unit and its aliases, such as httpd for apache2. For an instance of a template unit,
+ * such as `app@1`, the result includes `app`.
+ */
 export function listServiceAliases(unit: string): string[] {
   return [...new Set([unit, ...unitsOfAgent(unit.replace(/@.*/, ''))])];
 }
 
-/** Splits a text into lower-case words with a space around each, so that `includes` matches only whole words. */
+/**
+ * Returns the words of a text in lower case, with a space before and after each word. A substring search between two
+ * such results matches only whole words.
+ */
 export function wordsOf(text: string): string {
   const words = text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return ` ${words.join(' ')} `;
@@ -64,7 +73,10 @@ export type Idiom =
 interface CheckForm {
   /** An option that the command must have to count as a check, such as -0 for killall. */
   readonly needs?: RegExp;
-  /** The options that do not change the meaning of the check. An option's value is appended after a space. */
+  /**
+   * Matches the options with which a command still counts as a simple check, such as -q. An option with a value is
+   * matched as `OPTION VALUE`.
+   */
   readonly allows: RegExp;
   readonly valued?: RegExp;
   recognise(operands: readonly string[], options: readonly string[]): Idiom | undefined;
@@ -93,7 +105,7 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
   killall: signalZero,
   pkill: signalZero,
   pidof: { allows: /^-[sxq]+$/, recognise: recogniseProcessCheck },
-  // Without -x, pgrep also matches part of a name. The check is still assumed to mean the whole name.
+  // Without -x, pgrep also matches part of a process name. kp2pcm still assumes that the argument is the whole name.
   pgrep: { allows: /^-[xcl]+$|^--exact$/, recognise: recogniseProcessCheck },
   systemctl: {
     allows: /^(?:-q|--quiet|--no-pager)$/,
@@ -108,8 +120,8 @@ const checkForms: Readonly<Record<string, CheckForm>> = {
 };
 
 /**
- * Recognises a check of one service or host, also with a full path or inside `sh -c`. Returns undefined for a command
- * that may do more.
+ * Recognises a check that only tests one service or pings one host, such as `pidof nginx`. The program may have a full
+ * path or be inside `sh -c`. Returns undefined for a command that may do more.
  */
 export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom | undefined {
   // A vrrp_track_process counts as a service check only if it requires at least one process and has no maximum.
@@ -128,7 +140,10 @@ export function idiomOf(check: Pick<VrrpScript, 'argv'> | TrackedProcess): Idiom
     : undefined;
 }
 
-/** True if a check certainly does not test this unit. An unknown process name could belong to any unit. */
+/**
+ * True if a check certainly tests something other than this systemd unit. The result is false for a check of an
+ * unfamiliar process name, because that process could belong to any unit.
+ */
 export function asksForOther(idiom: Idiom | undefined, unit: string): boolean {
   if (idiom?.kind !== 'service') return idiom !== undefined;
   const isSure = !idiom.isGuess || [idiom.unit, unit].every((name) => knownServers.includes(name));
@@ -158,8 +173,8 @@ export function serviceCallOf(argv: readonly string[]): ServiceCall | undefined 
 }
 
 /**
- * Returns all services that a command starts or stops. Unlike `serviceCallOf`, it accepts several services at once,
- * kill commands, containers, and combined actions such as `systemctl enable --now`.
+ * Returns all services that a command starts or stops. Unlike `parseSingleServiceAction`, this function accepts several
+ * services at once, kill commands, containers, and combined actions such as `systemctl enable --now`.
  */
 export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
   const [program = '', ...rest] = normaliseCommand(argv);
@@ -184,7 +199,10 @@ export function parseServiceActions(argv: readonly string[]): ServiceCall[] {
   });
 }
 
-/** Applies `find` to each command in a shell text, starting at every word, and returns the first result. */
+/**
+ * Searches shell code for a command that the callback `find` recognises, and returns the callback's first result. Every
+ * word is tried as the start of a command.
+ */
 export function findInShellText<T>(
   text: string,
   find: (argv: readonly string[]) => T | undefined,
@@ -235,15 +253,18 @@ function splitOptionsAndOperands(words: readonly string[], valued?: RegExp) {
 }
 
 /**
- * Returns the name of a service unit. Other unit types, options and Keepalived itself give undefined, because the
- * cluster must not run them as services.
+ * Returns the name of a systemd service without `.service`. Returns undefined for other unit types, for command options
+ * and for Keepalived itself, because the cluster must not run those as services.
  */
 function parseServiceUnitName(text: string): string | undefined {
   const unit = text.replace(/\.service$/, '');
   return /^(?!keepalived$)[\w:@][\w:@-]*$/.test(unit) ? unit : undefined;
 }
 
-/** Recognises a check of exactly one process name. Several names would mean several services. */
+/**
+ * Interprets the operands of pidof, pgrep, pkill or killall as a check of one service. Returns undefined for several
+ * process names, because they would mean several services.
+ */
 function recogniseProcessCheck([path = '', ...more]: readonly string[]): Idiom | undefined {
   const name = path.replace(/^\/(?:\S*\/)?/, '');
   if (more.length > 0 || !/^(?!keepalived$)[A-Za-z][\w.+@-]*$/.test(name)) return undefined;

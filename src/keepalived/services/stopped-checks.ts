@@ -25,7 +25,7 @@ import {
 /** The VRRP states in which a node does not hold the VIPs. */
 const statesWithoutVips = ['backup', 'fault', 'stop'] as const;
 
-/** Finds the checks of a node that test a service which a notify script on the same node stops. */
+/** Finds each vrrp_script and vrrp_track_process that checks a service which a notify script on the same node stops. */
 export function findChecksStoppedByNotify(
   configuration: NodeConfiguration,
   read: ReadScript,
@@ -72,7 +72,10 @@ function findStoppedServices(
   return [...new Map([...found].reverse().map((stop) => [stop.unit, stop])).values()];
 }
 
-/** Returns the command line of a notify script in a state. A generic `notify` script gets the state as an argument. */
+/**
+ * Returns the command line that Keepalived runs for a notify script when it enters a VRRP state. Only a generic
+ * `notify` script gets the state as an argument.
+ */
 function buildNotifyCommandLine(
   state: string,
   name: string,
@@ -131,7 +134,7 @@ function createServiceMatcher(
   const asksAny = commands.some((command) => localRequest.test(command)) && !knownServers.some(isNamed);
   return (unit) => {
     const names = listServiceAliases(unit);
-    // A check that starts the service itself keeps it running on every node.
+    // A check script that starts the service itself is not counted, because it keeps the service running on every node.
     if (calls.some((call) => call.verb === 'start' && names.includes(call.unit))) return undefined;
     const checksUnit = (command: string) =>
       findInShellText(command, (words) => checksAnyOfServices({ argv: words }, names) || undefined) ?? false;
@@ -139,7 +142,8 @@ function createServiceMatcher(
       return commands.every((command) => checksUnit(command) || controlFlowCommand.test(command))
         ? 'only'
         : 'also';
-    // An unrecognised command that mentions the service or connects to the local host may test the service.
+    // An unrecognised check script perhaps tests the service if it mentions the service's name or connects to the local
+    // host.
     return !idiomOf({ argv }) && (asksAny || names.some(isNamed)) ? 'perhaps' : undefined;
   };
 }

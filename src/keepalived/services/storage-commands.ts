@@ -18,7 +18,10 @@ export function readStorage({ instances, syncGroups }: NodeConfiguration, read: 
   };
 }
 
-/** Matches ssh commands and redirected output. `listExecutedCommands` leaves these out, although they can change something. */
+/**
+ * Matches ssh commands, and echo or printf into a file or pipe. These commands can change the system, but
+ * `listExecutedCommands` does not return them.
+ */
 const hiddenEffects =
   /\bssh\b|\b(?:echo|printf)\b[^\n;&]*(?:\|(?!\|)|>\s*(?!&|\/dev\/null|\/var\/log\/)[^\s>])/;
 

@@ -1,6 +1,9 @@
 import type { ExportEntry, MountEntry } from '../node-configuration.ts';
 
-/** Splits a file into lines of words. It removes comments and double quotes, and joins continued lines. */
+/**
+ * Splits /etc/fstab or /etc/exports into lines of words. Comments and double quotes are removed, and continued lines
+ * are joined.
+ */
 function splitLines(text: string): string[][] {
   return text
     .replace(/\\\r?\n/g, ' ')
@@ -27,7 +30,7 @@ export function parseFstab(text: string): MountEntry[] {
 export function parseExports(text: string): ExportEntry[] {
   return splitLines(text).flatMap(([directory, ...words]) => {
     if (!directory?.startsWith('/')) return [];
-    // A word of the form `-OPTIONS` before the clients sets the default options for all of them.
+    // In /etc/exports, `-OPTIONS` after the directory sets the default options for all clients on the line.
     const defaults = words[0]?.startsWith('-') ? (words.shift() ?? '').slice(1) : '';
     return (words.length > 0 ? words : ['*']).map((word) => {
       const [clients, own] = word.split(/[()]/);

@@ -5,14 +5,18 @@ import type { BoundDirective } from '../words/bound-directive.ts';
 // The shell function node_scan_for_keepalived_calls in templates/scripts/try-scripts.sh applies the same regular
 // expressions to the scripts on the nodes. A test checks that both give the same results.
 
-/** The replacements that reduce a shell line to the commands that it runs. \x27 is a single quote. */
+/**
+ * The regex replacements that remove comments and printed text from a line of shell code, so that only its commands
+ * remain. \x27 is a single quote.
+ */
 const rewritings = [
   [/\s+/g, ' '],
   [/(^| )#.*/g, ''],
   // Quotes are removed from single words, and from commands that `sh -c` or ssh runs.
   [/"(\$\([^"]*\)|[^" ]*)"/g, '$1'],
   [/(-c|ssh [^"\x27;&|]*) ?(["\x27])([^"\x27]*)\2/g, ';$3;'],
-  // All other quoted text, and the arguments of echo, printf and logger, are only output and are removed.
+  // Quoted text with spaces and the arguments of echo, printf and logger are removed, because they are messages and not
+  // commands.
   [/"[^"]*"|\x27[^\x27]*\x27/g, ''],
   [/\b(echo|printf|logger) [^;&|]*/g, ''],
   [/(service |init\.d\/)keepalived (\w+)/g, 'systemctl $2 keepalived'],
@@ -29,7 +33,10 @@ const calls = {
 /** Matches a non-zero `exit` that comes before the current branch of the script ends. */
 const thenFails = /^(?:(?!\b(?:fi|else|elif|esac|done|exit 0)\b|;;).)*?\bexit [1-9]/s;
 
-/** Finds the commands in a shell script that start or stop Keepalived, as far as the text alone shows them. */
+/**
+ * Finds the commands in a shell script that start or stop Keepalived. The search uses text patterns and does not
+ * evaluate the script.
+ */
 export function findKeepalivedCalls(script: string): KeepalivedCall[] {
   // Most scripts do not mention Keepalived, so this quick test avoids the regular expressions.
   if (!script.includes('keepalived')) return [];
@@ -50,7 +57,10 @@ interface StartedFile {
   readonly access: 'run' | 'read';
 }
 
-/** Returns the files that a command runs, innermost first. A program without a directory is returned as it is. */
+/**
+ * Returns the programs and script files that a command runs. A program that a wrapper such as `timeout` starts comes
+ * before the wrapper. Program names without a directory are not looked up in PATH.
+ */
 export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
   const [program = ''] = argv;
   const inner = findWrappedCommand(argv);
@@ -65,7 +75,10 @@ export function listExecutedFiles(argv: readonly string[]): StartedFile[] {
 /** Matches wrapper programs that only start another program as the same user. */
 const wrapper = /^(?:\/(?:usr\/)?bin\/)?(?:timeout|nice|ionice|setsid|nohup|env|stdbuf|chrt)$/;
 
-/** Returns the command that a wrapper starts, or the first command of `sh -c`, if its path is absolute. */
+/**
+ * Returns the command that a wrapper such as `timeout` starts, or the first command of `sh -c`. Returns undefined
+ * unless that command has an absolute path.
+ */
 function findWrappedCommand([program = '', ...rest]: readonly string[]): readonly string[] | undefined {
   const [option, text = ''] = rest;
   const isShell = /^(?:\/(?:usr\/)?bin\/)?(?:ba|da)?sh$/.test(program) && option === '-c';
@@ -118,7 +131,10 @@ export function findScriptsActingOnKeepalived(
   });
 }
 
-/** Joins a command into one string. It stops at a separate `&&`, `;` or `|`, which Keepalived passes as arguments. */
+/**
+ * Joins the words of a command into one string, up to the first `&&`, `;` or vertical bar. The rest never runs as a
+ * command, because Keepalived uses no shell and passes those words as arguments.
+ */
 function joinFirstCommand(argv: readonly string[]): string {
   const end = argv.findIndex((word) => /^[;&|]/.test(word));
   return argv.slice(0, end < 0 ? argv.length : end).join(' ');

@@ -16,7 +16,10 @@ import type { Definitions } from './tracked-objects.ts';
 /** An entry of a track_* block. */
 export interface TrackEntry {
   readonly name: string;
-  /** The change of priority. With weight 0, a failure puts the instance into FAULT instead. */
+  /**
+   * The amount by which the tracked check changes the instance's priority. With weight 0, a failed check puts the
+   * instance into FAULT instead.
+   */
   readonly weight: number;
   readonly reverse: boolean;
   /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
@@ -26,15 +29,21 @@ export interface TrackEntry {
 /** The scripts, interfaces, files, processes and BFD sessions that an instance or sync group tracks. */
 export type TrackLists = ReturnType<typeof readTrackLists>;
 
-/** Returns the default weight for a track entry, or undefined if the entry cannot be used. */
+/** Returns the default weight for a name in a track_* block, or undefined if Keepalived ignores that line. */
 export type DefaultWeight = (name: string, entry: BoundDirective) => Weight | undefined;
 
 type Weight = Pick<TrackEntry, 'weight' | 'reverse'>;
 
-/** In these lists, an unknown word after the weight drops the entry. In the other lists, the entry is kept. */
+/**
+ * The track_* blocks in which Keepalived drops a line that has an unknown word after the weight. In the other track_*
+ * blocks, Keepalived keeps such a line.
+ */
 const strictKeywords: readonly TrackKeyword[] = ['track_file', 'track_bfd'];
 
-/** Reads all track lists of a block, and resolves their names against the objects that are defined so far. */
+/**
+ * Reads all track_* blocks of an instance or sync group. Each name in them must refer to a definition, such as a
+ * vrrp_script, earlier in the file.
+ */
 export function readTrackLists(
   block: BlockContent,
   definitions: Definitions,
@@ -106,7 +115,10 @@ function suggestTrackEntryFix({ directive }: BoundDirective): { at: Span; text: 
   return areNames ? { at, text: names.join(`\n${indentOf(at)}`) } : undefined;
 }
 
-/** Returns a function that looks up the definition of a tracked name. Only earlier definitions are found. */
+/**
+ * Returns a function that finds the definition, such as a vrrp_script, for a name in a track_* block. As in Keepalived,
+ * only definitions earlier in the file are found.
+ */
 function createDefinitionLookup(
   definitions: ReadonlyMap<string, Weight & { readonly isDisabled?: boolean }>,
   keyword: TrackKeyword,
@@ -178,7 +190,8 @@ function readWeightNumber(
   }
   if ('problem' in reading)
     reportInvalidWeight('not a number from', `Keepalived logs a message and uses ${given}.`);
-  // Keepalived accepts a weight just outside the range, and clamps it. Releases before 2.0 use it unchanged.
+  // Since 2.0, Keepalived changes a weight just outside the valid range to the nearest limit. Earlier releases use such
+  // a weight unchanged.
   const [least, most] = isAtLeast(log.release, '2.0.0') ? [min, max] : [-taken, taken];
   const used = Math.max(least, Math.min(most, given));
   if (used !== given) reportInvalidWeight('outside', `Keepalived logs a message and uses ${used}.`);
@@ -186,8 +199,8 @@ function readWeightNumber(
 }
 
 /**
- * Reports an unexpected word in a track entry, and returns true if Keepalived keeps the entry. Up to 2.0.17, it keeps
- * scripts and interfaces regardless of what follows the name (tested with 1.3.9).
+ * Reports an unexpected word on a line of a track_* block, and returns true if Keepalived still uses the line. Releases
+ * up to 2.0.17 use every line of track_script and track_interface, whatever follows the name (tested with 1.3.9).
  */
 function reportUnexpectedWord(
   entry: BoundDirective,

@@ -34,20 +34,24 @@ function readTrackFile(block: BoundDirective, log: ReadingLog) {
     name,
     directive: block,
     path,
-    // The weight multiplies the number in the file. With weight 0, any number other than 0 means FAULT.
+    // The weight of a track_file multiplies the number in the tracked file. With weight 0, any number other than 0
+    // means FAULT.
     ...readDefinitionWeight(block, 'track_file', log),
     initial: readInitFile(block, log),
   };
 }
 
-/** Reads init_file, the value that Keepalived writes to the file at startup. The last line and last number win. */
+/**
+ * Reads init_file, the value that Keepalived writes to a tracked file at startup. If there are several lines, or
+ * several numbers on a line, the last one is used.
+ */
 function readInitFile(block: BoundDirective, log: ReadingLog) {
   const lines = childrenNamed(block, 'init_file');
   const line = lines.pop();
   if (!line) return undefined;
   for (const earlier of lines) log.markIgnored(earlier, 'A later init_file is used.');
   let value = 0;
-  /** Without `overwrite`, Keepalived writes the value only if the file does not exist. */
+  /** Without `overwrite`, Keepalived writes the init_file value only if the tracked file does not exist. */
   let overwrite = false;
   for (const text of argumentsOf(line)) {
     if (/^\s*[-\d]/.test(text)) {
@@ -68,7 +72,9 @@ function readTrackProcess(block: BoundDirective, log: ReadingLog) {
   const argv = log.readFirstSetting(block, 'process', (line) => ({ value: argumentsOf(line) }));
   if (!argv) return reportRemovedDefinition(block, `vrrp_track_process ${name}`, 'it names no process', log);
   const standard = argv.length > 1 ? 'exact' : undefined;
-  /** How the arguments of the process are compared. If it is undefined, they are not compared. */
+  /**
+   * How Keepalived compares the arguments of the tracked process (param_match). Undefined means that it ignores them.
+   */
   const argumentMatch = log.readLastSetting<Match | undefined>(
     block,
     'param_match',
@@ -104,7 +110,10 @@ function readParamMatch(line: BoundDirective): Reading<Match> {
     : { problem: 'neither initial nor partial' };
 }
 
-/** Reads the minimum and maximum number of processes. A line that contradicts the other limit so far is refused. */
+/**
+ * Reads quorum and quorum_max of a vrrp_track_process, which are the minimum and maximum number of processes.
+ * Keepalived ignores a line that would put the minimum above the maximum.
+ */
 function readQuorum(block: BoundDirective, log: ReadingLog) {
   let quorum = 1;
   let quorumMax: number | undefined;
@@ -158,7 +167,7 @@ const weightRules = {
   bfd_instance: [253, 0, false, true],
 } as const;
 
-/** Reads the `weight N [reverse]` lines in the definition of a tracked object. */
+/** Reads the `weight N [reverse]` lines of a track_file, vrrp_track_process or bfd_instance block. */
 function readDefinitionWeight(block: BoundDirective, kind: keyof typeof weightRules, log: ReadingLog) {
   const [limit, fallback, firstWins, keepsReverse] = weightRules[kind];
   let weight: number = fallback;
@@ -200,8 +209,9 @@ export type BfdSession = NonNullable<ReturnType<typeof readBfdSession>>;
 const maxNameLength = 31;
 
 /**
- * Reads a bfd_instance block, or returns undefined if Keepalived skips it. The VRRP process reads only the name and
- * weight, and the BFD process reads the session. An instance can therefore track a session that is never opened.
+ * Reads a bfd_instance block, or returns undefined if Keepalived skips it. If only the session settings are invalid, a
+ * vrrp_instance can still track the bfd_instance, but the session is never opened. The reason is that Keepalived's VRRP
+ * process reads only the name and the weight.
  */
 function readBfdInstance(
   block: BoundDirective,
@@ -218,11 +228,14 @@ function readBfdInstance(
   return {
     name,
     directive: block,
-    // This weight is the default for track_bfd entries that do not specify their own.
+    // The weight of a bfd_instance is the default for the track_bfd lines that have no weight.
     ...readDefinitionWeight(block, 'bfd_instance', log),
-    /** The Keepalived processes that are notified when the state of the session changes. */
+    /** Whether Keepalived notifies its VRRP process and its checker process when the BFD session goes up or down. */
     informs: { vrrp: vrrp !== undefined || !checker, checker: checker !== undefined || !vrrp },
-    /** The settings of the session. They are undefined if the BFD process refuses them, so the session is never up. */
+    /**
+     * The settings of the BFD session. They are undefined if Keepalived rejects them, in which case the session is
+     * never up.
+     */
     session: readBfdSession(
       block,
       earlier.flatMap(({ session }) => session ?? []),
@@ -302,8 +315,8 @@ function readMilliseconds(line: BoundDirective): Reading<number> {
 }
 
 /**
- * Collects the objects that instances and sync groups can track by name. It is filled in file order, because an object
- * must be defined before it is tracked.
+ * Collects the vrrp_script, track_file, vrrp_track_process and bfd_instance blocks. The blocks must be passed in file
+ * order, because an instance or sync group can track only those that are defined above it.
  */
 export class Definitions {
   readonly scripts = new Map<string, VrrpScript>();
@@ -313,8 +326,8 @@ export class Definitions {
   /** The BFD sessions that VRRP instances can track. Sessions that notify only the checker process are left out. */
   readonly vrrpBfds = new Map<string, BfdInstance>();
   /**
-   * The names of objects whose keyword is called differently in this release. The warning about that keyword is enough,
-   * so their track entries get no warning of their own.
+   * The names of the blocks that use the keyword of another Keepalived release, such as track_file instead of
+   * vrrp_track_file. The keyword already gets a warning, so the lines that track these names get no second warning.
    */
   readonly misnamed: ReadonlySet<string>;
   private readonly globals: GlobalDefinitions;
@@ -331,7 +344,7 @@ export class Definitions {
     this.log = log;
   }
 
-  /** Reads a top-level block if it defines an object that can be tracked, and skips any other block. */
+  /** Reads a vrrp_script, track_file, vrrp_track_process or bfd_instance block, and skips any other block. */
   readTopLevelBlock(block: BoundDirective): void {
     const { log } = this;
     const keyword = block.directive.words[0].value;
@@ -350,7 +363,8 @@ export class Definitions {
 }
 
 /**
- * Adds a definition to the map. A second definition with the same name is reported, because Keepalived uses the first.
+ * Stores a vrrp_script, track_file or vrrp_track_process under its name. A second block with the same name is reported
+ * and not stored, because Keepalived uses the first.
  */
 function addDefinition<T extends { readonly name: string; readonly directive: BoundDirective }>(
   known: Map<string, T>,

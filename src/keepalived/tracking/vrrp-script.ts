@@ -111,7 +111,10 @@ function decodeCharacterCode(digits: string, base: number): string {
 interface ScriptCall {
   /** The program and its arguments, as passed to execve. The list is empty if Keepalived cannot parse the command. */
   readonly argv: readonly string[];
-  /** The words after the command. They are the user and group of a notify script, and are dropped for `script`. */
+  /**
+   * The words after the command on a script line. For a notify script, they are the user and group. In a vrrp_script,
+   * Keepalived ignores them.
+   */
   readonly rest: readonly string[];
 }
 
@@ -123,7 +126,10 @@ export function readScriptCall(line: string, release: Release): ScriptCall {
   return { argv: splitScriptWords(command) ?? [], rest };
 }
 
-/** Splits a line into words without applying escapes. Since 2.3.2, Keepalived applies them only to the command. */
+/**
+ * Splits a script line into words, and leaves backslash escapes unchanged. Since 2.3.2, Keepalived resolves escapes
+ * only later, when it splits the command into arguments.
+ */
 function splitLineKeepingEscapes(line: string): string[] | undefined {
   const words: string[] = [];
   let rest = line.trim();
@@ -153,8 +159,8 @@ function readScriptCallInOldReleases(line: string, release: Release): ScriptCall
 }
 
 /**
- * Shell keywords and builtins that exist as a program on no distribution. `cd` is left out because /usr/bin/cd can
- * exist.
+ * The shell keywords and builtins for which no Linux distribution has a program of the same name. `cd` is left out
+ * because /usr/bin/cd can exist.
  */
 const shellWords = new Set(['[[', 'if', 'while', 'for', 'case', 'source', 'exit', 'export', 'set']);
 
@@ -176,8 +182,8 @@ export function isShellOnlyCommand(command: string, release: Release): boolean {
 const copiedSigns = /^[“”„‟«‘’‚‛]|[\u00a0\u00ad\u2000-\u200f\u202f\u2060\u3000\ufeff]/;
 
 /**
- * Returns true if Keepalived disables a check because its program cannot exist. If the cause is a typographic quote or
- * a hidden character, the function also reports it. Shell syntax is reported elsewhere.
+ * Returns true if Keepalived disables a check because the name of its program cannot exist. The function also warns if
+ * the cause is a typographic quote or an invisible character. `findScriptMistakes` warns if the cause is shell syntax.
  * @param summary - The first line of the warning, which names the disabled check.
  */
 export function reportDisabledCheck(
@@ -236,7 +242,8 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
       'Keepalived finds no program of this name, and disables the script: it has no effect.',
     );
   const initFail = log.findFlagLine(block, 'init_fail');
-  // Since 2.0, init_fail has no effect, because the track_script entry resets it (measured with 2.0.20 to 2.4.3).
+  // Since 2.0, init_fail in a vrrp_script has no effect, because Keepalived resets the script's initial state when a
+  // track_script line names it (measured with 2.0.20 to 2.4.3).
   if (initFail && !isAtLeast(log.release, '2.0.0')) {
     log.reportLine(initFail, keepalivedFindings.initFail, {
       summary: `vrrp_script ${name} counts as failed until it has succeeded`,
@@ -258,7 +265,10 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
     directive: block,
     /** The program and its arguments. A `</path` command becomes a test that the file can be opened. */
     argv,
-    /** True if the program cannot exist. Keepalived keeps the block, but ignores the entries that track it. */
+    /**
+     * True if the name of the script's program cannot exist. Keepalived then ignores the track_script lines that name
+     * this vrrp_script.
+     */
     isDisabled,
     intervalMs,
     timeoutMs: timeoutMs || intervalMs,
@@ -270,8 +280,8 @@ export function readVrrpScript(block: BoundDirective, inherited: ScriptUser | un
       isAtLeast(log.release, '2.0.18') &&
       childrenNamed(block, 'weight').some((line) => argumentOf(line, 1) === 'reverse'),
     /**
-     * The user from the block or from script_user. If it is undefined, Keepalived uses keepalived_script if that
-     * account exists, and root otherwise.
+     * The user that runs the vrrp_script, from its `user` line or from script_user. Without either, Keepalived uses
+     * keepalived_script if that account exists, and root otherwise.
      */
     user: log.readLastSetting(block, 'user', inherited, readUser).value,
   };
@@ -337,10 +347,12 @@ export function reportUnquotedCommand(
 export function readCheckCommand(line: BoundDirective, owner: string, log: ReadingLog): readonly string[] {
   const call = readScriptCall(line.directive.text, log.release);
   const { argv, rest } = call;
-  // The warning appears in the report, so it must not quote dropped arguments that contain a password.
+  // The warning about unquoted arguments appears in the migration report, so it must not repeat arguments that contain
+  // a password.
   const dropped = hasCommandPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
-  // If the check is disabled, another warning already describes its effect on failover.
+  // The sentence about the effect after the migration is left out for a check that Keepalived disables, because the
+  // warning about the disabled check covers that.
   const after =
     copiedSigns.test(argv[0] ?? '') && isAtLeast(log.release, '2.0.0') ? undefined : sameAfterMigration;
   if (rest.length > 0)
@@ -357,10 +369,12 @@ function readCommand(line: BoundDirective, name: string, log: ReadingLog): reado
   const argv = readCheckCommand(line, `vrrp_script ${name}`, log);
   const [command = ''] = argv;
   const opened = parseInputRedirection(command);
-  // Only bash can open /dev/tcp and /dev/udp. The translated check also uses /bin/sh, so it behaves as in Keepalived.
+  // A check such as `</dev/tcp/HOST/PORT` works only if /bin/sh is bash. Keepalived runs it with /bin/sh, so the
+  // translated check does the same.
   if (/^\/dev\/(?:tcp|udp)\/[\w.:-]+\/\w+$/.test(opened ?? '')) return ['/bin/sh', '-c', `<${opened}`];
   if (opened !== undefined) return ['test', '-r', opened];
-  // Keepalived treats any other redirection as the name of a program, which does not exist.
+  // If a command starts with `<` but no absolute path follows, Keepalived treats it as a program name and finds no such
+  // program.
   return command === '' || command.startsWith('<') ? undefined : argv;
 }
 
@@ -379,7 +393,7 @@ function readIntegerInterval(bound: BoundDirective): Reading<number> {
 /** Reads an interval in seconds with up to three decimals, as releases since 2.3.2 do. */
 function readDecimalInterval(bound: BoundDirective, release: Release): Reading<number> {
   const reading = parseSecondsAsMs(argumentOf(bound), 0, 4_294_000, release, 3);
-  // Keepalived replaces 0 with 1 second, as in earlier releases.
+  // Keepalived replaces a script interval or timeout of 0 with 1 second.
   if ('value' in reading) return reading.value === 0 ? noInterval : reading;
   return reading.instead === 0 ? { ...reading, instead: 1000, shown: '1 s' } : reading;
 }

@@ -29,17 +29,23 @@ interface OpenBlock {
   readonly path: string;
   readonly keywords: readonly string[];
   readonly children: BoundDirective[];
-  /** The block of the syntax tree that opened this block. It is absent at the top level. */
+  /** The pair of braces in the syntax tree whose { made Keepalived enter this block. It is absent at the top level. */
   block?: Block;
   /** True if the block's keyword has been read, but its `{` has not. */
   awaitsBrace: boolean;
-  /** True if the VRRP process, which only counts the braces of this block, is already back at the top level. */
+  /**
+   * True if Keepalived's VRRP process considers this block finished. That process skips blocks such as virtual_server
+   * by counting braces, so it can reach their end earlier than the process that reads them.
+   */
   leftByVrrp?: boolean;
   /** The reason why Keepalived skips the whole block, if it does. */
   readonly skipped?: string;
   /** True if the } of this skipped block also closes the surrounding block. */
   readonly endsParent?: boolean;
-  /** The first directive whose block Keepalived did not open, so that its content became part of this block. */
+  /**
+   * The first line in this block that is followed by a { that Keepalived does not expect, such as an unknown keyword.
+   * Keepalived reads the lines after that { as part of this block.
+   */
   spilled?: Directive;
 }
 
@@ -86,7 +92,10 @@ function reportSkippedServer(directive: Directive, keyword: string, problem: str
   });
 }
 
-/** Builds the error for lines in the first server block if that block has neither a valid address nor a brace. */
+/**
+ * Builds the error that Keepalived crashes, because the first virtual_server or real_server has neither a valid address
+ * nor an opening brace.
+ */
 function reportLinesWithoutServer(directive: Directive, keyword: string): Diagnostic {
   return report(keepalivedFindings.serverCrash, {
     summary: `this line belongs to no ${keyword}`,
@@ -116,7 +125,10 @@ function reportSecondGroupList(directive: Directive, earlier: Directive, path: s
   });
 }
 
-/** @param taker - The earlier block that receives the lines, if Keepalived tried to skip this block. */
+/**
+ * Builds the message about a block that has no opening brace.
+ * @param taker - If Keepalived tries to skip the block, the earlier block to which it adds the lines instead.
+ */
 function reportMissingOpeningBrace(
   directive: Directive,
   { keywords, path }: OpenBlock,
@@ -165,7 +177,10 @@ function reportBraceReadAsInterface(block: Block, path: string): Diagnostic {
   });
 }
 
-/** Builds the warning that a block after an unknown keyword, or after a list entry, closes the surrounding block. */
+/**
+ * Builds the warning about an unexpected pair of braces after an unknown keyword or a list entry. Keepalived treats the
+ * } as the end of the surrounding block.
+ */
 function reportBlockClosingParent(
   { path, body }: OpenBlock,
   head: Directive,
@@ -222,13 +237,13 @@ function reportWordBeforeBrace(spec: DirectiveSpec, word: Word): Diagnostic {
 
 interface UnknownWord {
   readonly directive: Directive;
-  /** The keywords that are valid in the block that contains the word. */
+  /** The keywords that are valid in the block that contains the unknown keyword. */
   readonly table: DirectiveTable;
-  /** The path of the block that contains the word, as a list of keywords from the top level down. */
+  /** The keywords of the blocks that enclose the unknown keyword, outermost first. */
   readonly keywords: readonly string[];
   /** The release of Keepalived whose keywords apply. */
   readonly release: Release;
-  /** True if the message should suggest a correction. */
+  /** True if the warning about the unknown keyword should suggest a correction. */
   readonly suggests: boolean;
 }
 
@@ -256,7 +271,10 @@ function describeBlockPath(block: string): string {
   return block === '' ? 'at the top level' : `in ${block}`;
 }
 
-/** Returns the `after` sentence if the ignored keyword belongs to a check. Only a lost check affects failover. */
+/**
+ * If an ignored keyword is vrrp_script or a track_* keyword, returns the sentence that the check is also missing after
+ * the migration. Other ignored keywords do not affect failover, and get no such sentence.
+ */
 function describeLostCheck(keyword: string): string | undefined {
   const isCheck = /^(?:(?:vrrp_)?track_(?:script|file|process|interface|bfd)|vrrp_script)$/.test(keyword);
   return isCheck ? 'After the migration the check is missing too.' : undefined;
@@ -284,7 +302,10 @@ function suggestKeywordCorrection({
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }
 
-/** Returns the correct keyword for a line that uses the name from another release or block, if there is one. */
+/**
+ * If a line uses a keyword from another Keepalived release or from another block, returns the equivalent keyword that
+ * is valid here.
+ */
 export function findEquivalentKeywordOfLine(
   { words }: Directive,
   table: DirectiveTable,
@@ -310,8 +331,8 @@ function describeUnknownKeywordEffect(release: Release): string {
 }
 
 /**
- * Describes how Keepalived treats a keyword from another release or block. At the top level, such a keyword always
- * defines a check, so the sentence mentions the lost check.
+ * Returns the sentence that says how Keepalived treats a keyword from another release or block. Every such keyword at
+ * the top level defines a check, so the sentence then adds that instances run without the check.
  */
 function describeMisnamedKeywordEffect(keywords: readonly string[], release: Release): string {
   const effect = describeUnknownKeywordEffect(release);
@@ -360,8 +381,8 @@ export function bindDirectives(ast: ConfigurationAst, release: Release): Reporte
 }
 
 /**
- * Suggestions stop after this many unknown keywords. Such a file is not a real keepalived.conf, and the search would
- * take minutes.
+ * Spelling suggestions stop after this many unknown keywords. A file with more is not a real keepalived.conf, and
+ * finding all suggestions would take minutes.
  */
 const maxKeywordsWithSuggestions = 200;
 
@@ -379,7 +400,10 @@ class Binder {
   private readonly stack: OpenBlock[] = [this.root];
   private readonly names = new Map<string, Directive>();
   private unknownKeywords = 0;
-  /** The number of open blocks with an unknown keyword. Unknown keywords inside them get no further message. */
+  /**
+   * How many blocks with an unknown keyword enclose the current line. Unknown keywords inside such a block are not
+   * reported.
+   */
   private insideUnknown = 0;
 
   constructor(release: Release) {
@@ -473,8 +497,9 @@ class Binder {
   }
 
   /**
-   * Handles a block that Keepalived tries to skip, but that has no opening brace (measured with 2.2.7). Its lines are
-   * added to the previous block of the same kind. If there is no such block, Keepalived writes to invalid memory.
+   * Handles an invalid block that Keepalived tries to skip but cannot, because the block has no opening brace.
+   * Keepalived adds its lines to the previous block with the same keyword, or writes to invalid memory if there is none
+   * (measured with 2.2.7).
    */
   private continueInPreviousBlock(
     directive: Directive,
@@ -498,7 +523,8 @@ class Binder {
     const given = spec.body === 'nothing' ? directive.words.length - 1 : getBlockArguments(directive).length;
     const heads = spec.body === 'nothing' ? [spec.keyword] : directive.words.map((word) => word.value);
     const children: BoundDirective[] = [];
-    // Keepalived drops a script with an unclosed quote, and does not treat it as a missing value.
+    // A script line with an unclosed quote is not reported as a keyword without a value. Keepalived just drops the
+    // script.
     const isUnsplit = spec.type === 'script' && directive.unterminatedQuote !== undefined;
     const lacksWord = given < spec.minArgs && !isUnsplit;
     const reason = skipped ?? (lacksWord ? describeMissingValueEffect(this.release) : undefined);
@@ -561,8 +587,8 @@ class Binder {
     this.stack.pop();
     if (frame.endsParent) this.stack.pop();
     if (!belongsToNonVrrpProcess(this.stack[1] ?? frame)) return;
-    // The VRRP process only counts the braces of blocks that belong to other processes. For the VRRP process, such a
-    // block therefore ends exactly where its braces are balanced.
+    // Keepalived's VRRP process skips blocks such as virtual_server by counting braces. For that process, such a block
+    // ends at its matching }, even if the block contains unknown keywords.
     const outermost = this.stack[1];
     if (outermost && block !== undefined && outermost.block === block) outermost.leftByVrrp = true;
     const continues = !outermost && frame.block !== block && !frame.leftByVrrp;
@@ -615,8 +641,8 @@ function getBlockArguments({ words }: Directive): readonly Word[] {
 }
 
 /**
- * The reason for ignoring a quoted }. In a list, it ends the block only if it is alone on its line (measured with
- * 2.2.7).
+ * The explanation for a line that starts with a quoted }. In a list such as virtual_ipaddress, a quoted } ends the
+ * block only if nothing else is on the line (measured with 2.2.7).
  */
 const quotedEnd =
   'Keepalived treats a } as the end of the block even in quotes, and ignores the rest of that line.';
